@@ -5,6 +5,7 @@ import io.meshkit.domain.FeatureGatedFields;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.config.PurgeSteps;
 import io.meshkit.domain.services.ServiceNames;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;
@@ -38,6 +39,11 @@ public record ReplicatedRegistry(RegistryStateMachine machine) implements StateF
     @Override
     public long lowWatermark(StoreView view) {
         return StateMeta.lowWatermark(view);
+    }
+
+    @Override
+    public long erasures(StoreView view) {
+        return PurgeSteps.finished(view);
     }
 
     @Override

@@ -30,6 +30,11 @@ public interface StateFunction {
     /** Returns the oldest revision that can still be read in the given state; older ones were compacted. */
     long lowWatermark(StoreView view);
 
+    /** Returns a number that grows whenever content was removed from the state that must not remain in any file. */
+    default long erasures(StoreView view) {
+        return 0;
+    }
+
     /** Returns the state's feature level (≥ 1), the version of replicated behaviour that all members support. */
     int featureLevel(StoreView view);
 

@@ -41,6 +41,16 @@ public abstract class ForwardingStore extends ForwardingView implements OrderedS
     }
 
     @Override
+    public void eraseOldValues(long request) {
+        store.eraseOldValues(request);
+    }
+
+    @Override
+    public long lastErasure() {
+        return store.lastErasure();
+    }
+
+    @Override
     public long compactionBytes() {
         return store.compactionBytes();
     }

@@ -44,6 +44,19 @@ public interface OrderedStore extends StoreView, AutoCloseable {
      */
     default void verify(LongConsumer bytesRead) {}
 
+    /**
+     * Rewrites the store's files without the values that were replaced or deleted, which is slow. Open snapshots delay it.
+     *
+     * @param request is remembered until the store is copied; see {@link #lastErasure}
+     * @throws StorageException if that fails, or the disk has too little space for it
+     */
+    default void eraseOldValues(long request) {}
+
+    /** Returns the argument of the last finished {@link #eraseOldValues} on these files, or 0. A store without files needs none. */
+    default long lastErasure() {
+        return Long.MAX_VALUE;
+    }
+
     /** Returns the extra disk space that compaction may need temporarily, in bytes. This call is cheap. */
     long compactionBytes();
 

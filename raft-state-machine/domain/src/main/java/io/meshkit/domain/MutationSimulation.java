@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class MutationSimulation {
     /** Preparing other mutations can issue secrets, call other regions, or take long. */
     private static final Pattern ALLOWED_RPCS =
-            Pattern.compile("\\w+Peer|(Create|Update|Delete)Cluster|(Upsert|Delete)Shard"
+            Pattern.compile("\\w+Peer|(Create|Update|Delete)Cluster|(Upsert|Delete)Shard|ReleaseConfig"
                     + "|(Put|Delete)(Config|Quota|Service|Role|(Rebalance|Issuing|Action)Policy)|(Grant|Revoke)Access");
 
     /** An estimate of the heap for the keys and the index rows of one mutation. */

@@ -11,7 +11,9 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.options.Annotations;
 import io.meshkit.options.VerbKind;
+import io.meshkit.v1.AbortConfigReleaseRequest;
 import io.meshkit.v1.Access;
+import io.meshkit.v1.AdvanceConfigReleaseRequest;
 import io.meshkit.v1.AdvanceFailoverRequest;
 import io.meshkit.v1.AdvanceRebalancePlanRequest;
 import io.meshkit.v1.Audit;
@@ -24,9 +26,11 @@ import io.meshkit.v1.Clusters;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.Config;
+import io.meshkit.v1.ContinuePurgeRequest;
 import io.meshkit.v1.CopyCredentialsRequest;
 import io.meshkit.v1.DeleteLeadershipRequest;
 import io.meshkit.v1.DropCredentialCopiesRequest;
+import io.meshkit.v1.EndConfigReleaseRequest;
 import io.meshkit.v1.EndExperimentRequest;
 import io.meshkit.v1.Experiments;
 import io.meshkit.v1.FailOverClusterRequest;
@@ -46,6 +50,8 @@ import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.Ownership;
 import io.meshkit.v1.Peers;
 import io.meshkit.v1.Policies;
+import io.meshkit.v1.PromoteConfigRequest;
+import io.meshkit.v1.PurgeConfigRequest;
 import io.meshkit.v1.Quorum;
 import io.meshkit.v1.Quotas;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
@@ -55,6 +61,7 @@ import io.meshkit.v1.RecordAuthoritiesRequest;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
 import io.meshkit.v1.RecoverRequest;
+import io.meshkit.v1.ReleaseConfigRequest;
 import io.meshkit.v1.RemoveLeftPeersRequest;
 import io.meshkit.v1.RemoveUnusedRecordsRequest;
 import io.meshkit.v1.ReplicateRequest;
@@ -82,6 +89,9 @@ import org.junit.jupiter.api.Test;
 class CommandsTest {
     /** The leader's own commands: no RPC of the contract asks for them. */
     private static final List<Descriptor> OWN = List.of(
+            AdvanceConfigReleaseRequest.getDescriptor(),
+            EndConfigReleaseRequest.getDescriptor(),
+            ContinuePurgeRequest.getDescriptor(),
             SettleLeasesRequest.getDescriptor(),
             InstallQuorumKeyRequest.getDescriptor(),
             CompactJournalRequest.getDescriptor(),
@@ -205,6 +215,13 @@ class CommandsTest {
         Snapshots.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         ReplicationProto.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         Experiments.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
+        // A release and a purge go on after their command.
+        List.of(
+                        ReleaseConfigRequest.getDescriptor(),
+                        PromoteConfigRequest.getDescriptor(),
+                        AbortConfigReleaseRequest.getDescriptor(),
+                        PurgeConfigRequest.getDescriptor())
+                .forEach(request -> commands.remove(request.getFullName()));
         OWN.forEach(own -> commands.remove(own.getFullName()));
         assertThat(operations).isEqualTo(commands);
     }

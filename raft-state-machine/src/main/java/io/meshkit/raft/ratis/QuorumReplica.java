@@ -145,6 +145,12 @@ public final class QuorumReplica implements RatisReplica {
                         core.progress()::sweep,
                         snapshotTrigger::snapshotIfDue,
                         installFinisher::sweep,
+                        new FileEraser(
+                                dependencies.state(),
+                                core.liveStore(),
+                                core.progress(),
+                                division.getRaftLog(),
+                                admin::createSnapshot)::sweep,
                         announcer,
                         core.progressWatch()::checkProgress,
                         now -> core.staleDirectoryCheck().sweep(this::membership, config.self()),

@@ -6,6 +6,7 @@ import io.meshkit.domain.CommandHandlers;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.access.Target;
 import io.meshkit.domain.config.ConfigKind;
+import io.meshkit.domain.kernel.Policies;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.policies.PolicyHandlers;
@@ -73,9 +74,17 @@ record AccessReview(Rpc rpc, CanIRequest canIRequest) {
             return PolicyHandlers.requirements(view, rpc.name());
         }
         return rpc.recordKind()
-                .map(kind -> PolicyHandlers.requirements(view, rpc.name(), namespace(kind), cluster(view, kind)))
+                .map(kind -> PolicyHandlers.requirements(
+                        view,
+                        rpc.name(),
+                        new Policies.Subject(
+                                namespace(kind),
+                                cluster(view, kind),
+                                kind.hasDocumentName() ? canIRequest.getName() : "")))
                 .orElseGet(() -> PolicyHandlers.requirements(
-                        view, rpc.name(), canIRequest.getNamespace(), canIRequest.getClusterId()));
+                        view,
+                        rpc.name(),
+                        new Policies.Subject(canIRequest.getNamespace(), canIRequest.getClusterId(), "")));
     }
 
     /** Returns true if the request names no record, namespace, cluster, peer role or labels. */

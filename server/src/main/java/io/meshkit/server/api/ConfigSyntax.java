@@ -2,6 +2,7 @@ package io.meshkit.server.api;
 
 import com.google.protobuf.Message;
 import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.ReleaseConfigRequest;
 import io.meshkit.v1.TransactRequest;
 import io.omnirelay.internal.config.ConfigTrees;
 
@@ -21,6 +22,8 @@ final class ConfigSyntax {
     static void check(Message request) {
         if (request instanceof PutConfigRequest put && put.hasText()) {
             ConfigTrees.check(put.getName(), put.getText());
+        } else if (request instanceof ReleaseConfigRequest release && release.hasText()) {
+            ConfigTrees.check(release.getName(), release.getText());
         } else if (request instanceof TransactRequest transaction) {
             transaction.getOperationsList().forEach(operation -> check(operation.getPutConfig()));
         }

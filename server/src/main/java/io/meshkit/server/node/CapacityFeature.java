@@ -1,5 +1,6 @@
 package io.meshkit.server.node;
 
+import io.meshkit.domain.config.PurgeSteps;
 import io.meshkit.server.leader.upkeep.JournalRetention;
 import io.meshkit.server.leader.upkeep.LeaderUpkeep;
 import io.meshkit.server.leader.upkeep.PeerRetention;
@@ -8,6 +9,7 @@ import io.meshkit.server.observe.capacity.CapacityMetrics;
 import io.meshkit.server.observe.capacity.CapacityRpcHandlers;
 import io.meshkit.server.runtime.config.JournalSettings;
 import io.meshkit.server.runtime.config.LimitsSettings;
+import io.meshkit.server.runtime.config.RaftSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.RestoreFile;
 import io.meshkit.v1.SeedAccessRequest;
@@ -37,6 +39,12 @@ final class CapacityFeature {
                                 ? node.principals().seed()
                                 : SeedAccessRequest.getDefaultInstance(),
                         new RestoreFile(config.accessFile(), config.dataDirectory(), node.clock()::millis),
+                        view -> featureContext
+                                .nodeServices
+                                .reports()
+                                .nextReleaseStep(view)
+                                .orElseGet(() ->
+                                        PurgeSteps.nextRequest(view, config.get(RaftSettings.LOG_SEGMENT_BYTES_MAX))),
                         node.liveNumber(JournalSettings.CHECK_INTERVAL_MS),
                         node.clock(),
                         node.version())

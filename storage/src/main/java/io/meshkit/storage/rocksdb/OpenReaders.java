@@ -3,6 +3,7 @@ package io.meshkit.storage.rocksdb;
 import io.meshkit.storage.Table;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Tracks the open snapshots and cursors of a RocksDB store, so that closing the store can force them closed. It
@@ -26,6 +27,12 @@ final class OpenReaders {
 
     void remove(NativeRefCount reader) {
         openReaders.remove(reader);
+    }
+
+    /** Returns a test of whether the readers that are open now have all been closed. */
+    BooleanSupplier whetherClosed() {
+        Set<NativeRefCount> openNow = Set.copyOf(openReaders);
+        return () -> openNow.stream().noneMatch(openReaders::contains);
     }
 
     /** Closes all open snapshots and cursors, and returns their number. */

@@ -54,10 +54,12 @@ public final class RocksDbStore implements OrderedStore {
     private final CountDownLatch freedLatch = new CountDownLatch(1);
     private final NativeRefCount refCount = new NativeRefCount("store", this::free);
     private final OpenReaders readers;
+    private final Erasure erasure;
 
     private RocksDbStore(Database database, RocksDbOptions options) {
         this.database = database;
         this.options = options;
+        this.erasure = new Erasure(database);
         this.readers = new OpenReaders(new ScanCompactions(database, refCount));
     }
 
@@ -175,6 +177,25 @@ public final class RocksDbStore implements OrderedStore {
     }
 
     @Override
+    public void eraseOldValues(long request) {
+        refCount.acquire();
+        try {
+            erasure.run(request, readers);
+        } catch (RocksDBException e) {
+            throw RocksDbErrors.toStorageException("compact", database.directory, e);
+        } catch (IOException e) {
+            throw RocksDbErrors.toStorageException("compact", database.directory, e);
+        } finally {
+            refCount.release();
+        }
+    }
+
+    @Override
+    public long lastErasure() {
+        return erasure.last();
+    }
+
+    @Override
     public long compactionBytes() {
         refCount.acquire();
         try {
@@ -248,6 +269,7 @@ public final class RocksDbStore implements OrderedStore {
     @Override
     public void close() {
         refCount.close();
+        erasure.cancel();
         boolean interrupted = false;
         long waitNanos = options.closeWaitMax().toNanos();
         while (true) {

@@ -18,6 +18,7 @@ import io.meshkit.storage.WriteBatch;
 import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -53,6 +54,38 @@ class RocksDbStoreTest {
         try (RocksDbStore store = open()) {
             assertThat(rows(store, A)).containsExactly("k=v");
         }
+    }
+
+    @Test
+    void eraseOldValues_waitsForSnapshots_leavesNoFileWithAReplacedValue_andIsRemembered() throws Exception {
+        String secret = "8fK2qLx7Zp3W";
+        try (RocksDbStore store = open()) {
+            store.write(new WriteBatch().put(A, of("k"), of(secret)));
+            store.flush();
+            StoreSnapshot snapshot = store.snapshot();
+            store.write(new WriteBatch().put(A, of("k"), of("v")));
+            Thread eraser = Thread.ofPlatform().start(() -> store.eraseOldValues(3));
+            Await.until(() -> eraser.getState() == Thread.State.TIMED_WAITING);
+            assertThat(store.lastErasure()).isZero();
+            assertThat(allFiles()).contains(secret);
+            snapshot.close();
+            eraser.join();
+
+            assertThat(allFiles()).doesNotContain(secret);
+        }
+        try (RocksDbStore store = open()) {
+            assertThat(store.lastErasure()).isEqualTo(3);
+            assertThat(rows(store, A)).containsExactly("k=v");
+        }
+    }
+
+    private String allFiles() throws IOException {
+        StringBuilder content = new StringBuilder();
+        for (Path file : DurableFiles.list(root.resolve("db"))) {
+            // Closing any descriptor of LOCK would end this process's lock.
+            content.append(file.endsWith("LOCK") ? "" : Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+        return content.toString();
     }
 
     @Test

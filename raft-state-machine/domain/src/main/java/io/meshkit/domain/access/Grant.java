@@ -22,13 +22,18 @@ record Grant(
         List<String> verbs,
         @Nullable Narrowing narrowing,
         long expiresAtMs) {
+    /** Whoever may replace a document for all instances at once may also do so gradually. */
+    private static final List<String> RELEASE_RPCS = List.of("ReleaseConfig", "PromoteConfig", "AbortConfigRelease");
+
     /**
      * Returns true if the grant is unexpired and covers the RPC that the rule describes. Record limits are not checked.
      */
     boolean allows(RpcRule rule, long timeMs) {
         return timeMs < expiresAtMs
                 && RpcRule.includes(scope, rule.scope())
-                && (verbs.isEmpty() || verbs.contains(rule.rpcName()));
+                && (verbs.isEmpty()
+                        || verbs.contains(rule.rpcName())
+                        || (RELEASE_RPCS.contains(rule.rpcName()) && verbs.contains("PutConfig")));
     }
 
     /** Converts the grant to the message in which the API reports a caller's permissions. */

@@ -10,6 +10,7 @@ import io.meshkit.domain.bootstrap.JoinTokenKind;
 import io.meshkit.domain.bootstrap.RevocationKind;
 import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.config.ConfigKind;
+import io.meshkit.domain.config.ConfigPurgeKind;
 import io.meshkit.domain.experiments.ExperimentKind;
 import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.RecordKind;
@@ -60,7 +61,8 @@ public final class RecordKinds {
             RebalancePlanKind.REBALANCE_PLAN,
             ServiceKind.SERVICE,
             ExperimentKind.EXPERIMENT,
-            ReplicationKind.REPLICATION);
+            ReplicationKind.REPLICATION,
+            ConfigPurgeKind.CONFIG_PURGE);
 
     public static final KindCatalog CATALOG = new KindCatalog(ALL);
 

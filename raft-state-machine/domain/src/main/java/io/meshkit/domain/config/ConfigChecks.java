@@ -51,6 +51,14 @@ final class ConfigChecks {
         check.atMost(DomainLimits.CONFIG_ENCODED_BYTES_MAX_AT_LEVEL_2, document.getSerializedSize(), field, "bytes");
     }
 
+    static void checkOneContent(boolean hasDocument, boolean hasText, Check check) {
+        check.that(
+                hasDocument != hasText,
+                "document",
+                "exactly one of document and text is required",
+                "Set either document to a JSON object, or text to a format and its content.");
+    }
+
     static void checkText(ConfigText text, Check check) {
         check.that(
                 text.getFormat() != ConfigFormat.UNRECOGNIZED,

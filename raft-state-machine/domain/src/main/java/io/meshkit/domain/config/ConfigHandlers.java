@@ -2,6 +2,7 @@ package io.meshkit.domain.config;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 
+import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
@@ -15,6 +16,7 @@ import io.meshkit.domain.validation.Labels;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.DeleteConfigRequest;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
 import java.util.List;
@@ -37,21 +39,30 @@ public final class ConfigHandlers {
                         ConfigMutationResponse.getDefaultInstance(),
                         request -> CONFIG.ref(request.getName()),
                         ConfigHandlers::checkPut,
-                        ConfigHandlers::put),
+                        unlessReleasing(ConfigHandlers::put)),
                 RecordHandler.creating(
                         CONFIG,
                         PatchConfigRequest.getDefaultInstance(),
                         ConfigMutationResponse.getDefaultInstance(),
                         request -> CONFIG.refOrDefault(request.getName()),
                         ConfigHandlers::checkPatch,
-                        ConfigHandlers::patch),
+                        unlessReleasing(ConfigHandlers::patch)),
                 RecordHandler.changing(
                         CONFIG,
                         DeleteConfigRequest.getDefaultInstance(),
                         ConfigMutationResponse.getDefaultInstance(),
                         request -> CONFIG.ref(request.getName()),
                         (request, check) -> check.id("name", request.getName()),
-                        (context, request, current) -> Decision.remove()));
+                        ConfigHandlers.<DeleteConfigRequest>unlessReleasing(
+                                (context, request, current) -> Decision.remove())::decide));
+    }
+
+    private static <Q extends Message> RecordHandler.CreatingRule<Q, ConfigDocument> unlessReleasing(
+            RecordHandler.CreatingRule<Q, ConfigDocument> rule) {
+        return (context, request, current) -> {
+            ErrorDetail refusal = ReleaseHandlers.checkNotReleasing(current);
+            return refusal == null ? rule.decide(context, request, current) : Decision.refuse(refusal);
+        };
     }
 
     private static void checkPatch(PatchConfigRequest request, Check check) {
@@ -64,20 +75,15 @@ public final class ConfigHandlers {
     }
 
     private static void checkPut(PutConfigRequest request, Check check) {
-        check.id("name", request.getName())
-                .that(
-                        request.hasDocument() != request.hasText(),
-                        () -> Errors.invalid(
-                                "document",
-                                "exactly one of document and text is required",
-                                "Set either document to a JSON object, or text to a format and its content."))
-                .that(
-                        !request.hasText() || !CONFIG.isSystemRecord(request.getName()),
-                        () -> Errors.invalid(
-                                "text",
-                                "config " + request.getName()
-                                        + " cannot be a text document, because it configures the registry itself",
-                                "Store it as a structured document, with --format structured."));
+        check.id("name", request.getName());
+        ConfigChecks.checkOneContent(request.hasDocument(), request.hasText(), check);
+        check.that(
+                !request.hasText() || !CONFIG.isSystemRecord(request.getName()),
+                () -> Errors.invalid(
+                        "text",
+                        "config " + request.getName()
+                                + " cannot be a text document, because it configures the registry itself",
+                        "Store it as a structured document, with --format structured."));
         Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
         ConfigChecks.checkDocument("document", request.getDocument(), check);
         ConfigChecks.checkText(request.getText(), check);
@@ -85,11 +91,12 @@ public final class ConfigHandlers {
 
     private static Decision<ConfigDocument> put(
             CommandContext context, PutConfigRequest request, @Nullable ConfigDocument current) {
-        ConfigDocument.Builder config = current == null
-                ? ConfigDocument.newBuilder().setName(request.getName())
-                : EncodedDocuments.withoutDocument(current);
+        ConfigDocument.Builder config = ConfigDocument.newBuilder().setName(request.getName());
+        if (current != null) {
+            config.setMeta(current.getMeta());
+        }
         if (request.hasDocument()) {
-            config.clearText().setDocument(request.getDocument());
+            config.setDocument(request.getDocument());
         } else {
             config.setText(ConfigKind.withDefaultFormat(request.getText()));
         }
@@ -100,7 +107,7 @@ public final class ConfigHandlers {
             CommandContext context, PatchConfigRequest request, @Nullable ConfigDocument current) {
         ConfigDocument.Builder config = current == null
                 ? ConfigDocument.newBuilder().setName(nameOf(request))
-                : EncodedDocuments.toParsedForm(current).toBuilder();
+                : EncodedDocuments.toParsedForm(current).toBuilder().clearRelease();
         Check check = new Check();
         if (!config.hasText()) {
             config.setDocument(MergePatch.apply(config.getDocument(), request.getPatch()));

@@ -2,6 +2,9 @@ package io.meshkit.domain.config;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 
+import io.meshkit.api.ConfigReleases;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.JournalRows;
@@ -16,6 +19,7 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ConfigVersionRow;
 import io.meshkit.v1.RecordChange;
@@ -23,7 +27,8 @@ import io.meshkit.v1.RecordMeta;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -50,12 +55,15 @@ public final class ConfigHistory {
     /** Returns the versions, newest first; empty if the document has neither a record nor a history. */
     public static List<Version> listVersions(StoreView view, String name) {
         // Keyed by revision. A version that is first seen as the current record, or as the "before" value of a later
-        // change, lacks the author's reason. If its own journal entry is found, that overwrites it with the reason.
-        Map<Long, Version> versions = new LinkedHashMap<>();
-        byte[] stored = view.get(Tables.RECORDS, CONFIG.ref(name).key());
+        // change, lacks the author's reason. If its own entry is found, that supplies the reason and the position.
+        SequencedMap<Long, Version> versions = new LinkedHashMap<>();
+        ConfigDocument stored = ConfigKind.find(view, name);
         if (stored != null) {
-            ConfigDocument current = CONFIG.read(stored);
-            versions.put(revision(current), toVersion(current, ""));
+            ConfigRelease release = EncodedDocuments.releaseOf(stored);
+            if (ConfigReleases.isRunning(release)) {
+                add(versions, toRow(EncodedDocuments.candidateVersion(stored), release));
+            }
+            add(versions, toRow(EncodedDocuments.currentVersion(stored), ""));
         }
         try (Cursor index = newestFirst(view, Tables.INDEX, journalPrefix(name))) {
             while (versions.size() <= MAX_VERSIONS && index.next()) {
@@ -64,8 +72,7 @@ public final class ConfigHistory {
         }
         try (Cursor rows = newestFirst(view, Tables.HISTORY, historyPrefix(name))) {
             while (versions.size() <= MAX_VERSIONS && rows.next()) {
-                ConfigVersionRow row = EncodedDocuments.readConfigVersion(rows.value());
-                versions.put(revision(row.getConfig()), toVersion(row.getConfig(), row.getReason()));
+                add(versions, EncodedDocuments.readConfigVersion(rows.value()));
             }
         }
         return versions.values().stream().limit(MAX_VERSIONS).toList();
@@ -73,11 +80,16 @@ public final class ConfigHistory {
 
     /** Returns the document as written at that revision, or null if there is no such version or it is not retained. */
     public static @Nullable ConfigDocument getAtRevision(StoreView view, String name, long revision) {
-        Map<Long, Version> versionsInEntry = new LinkedHashMap<>();
-        addVersionsFromJournalEntry(view, name, revision, versionsInEntry);
-        Version journalVersion = versionsInEntry.get(revision);
-        if (journalVersion != null) {
-            return journalVersion.config();
+        AuditEntry entry = Journal.get(view, revision);
+        for (RecordChange change : entry == null ? List.<RecordChange>of() : entry.getChangesList()) {
+            ConfigDocument after = change.getAfter().getConfig();
+            if (after.getName().equals(name) && revision(after) == revision) {
+                boolean startsRelease =
+                        EncodedDocuments.releaseOf(after).getCandidate().getModRevision() == revision;
+                return startsRelease
+                        ? EncodedDocuments.candidateVersion(after)
+                        : EncodedDocuments.currentVersion(after);
+            }
         }
         // A version replicated from another region keeps that region's revision number, so its local journal entry has
         // a different number. Search all versions for it.
@@ -90,7 +102,7 @@ public final class ConfigHistory {
     }
 
     private static void addVersionsFromJournalEntry(
-            StoreView view, String name, long revision, Map<Long, Version> versions) {
+            StoreView view, String name, long revision, SequencedMap<Long, Version> versions) {
         byte[] row = view.get(Tables.JOURNAL, RowKeys.journal(revision));
         if (row == null) {
             return;
@@ -101,18 +113,41 @@ public final class ConfigHistory {
                 continue;
             }
             if (change.hasAfter()) {
-                ConfigDocument after = change.getAfter().getConfig();
-                versions.put(revision(after), toVersion(after, entry.getReason()));
+                versionMadeBy(change, entry).ifPresent(version -> add(versions, version));
             } else {
                 // Key a deletion by its negated local revision, because a version replicated from another region could
                 // have the same revision number.
                 versions.put(-revision, toDeletionVersion(entry));
             }
             if (change.hasBefore()) {
-                ConfigDocument before = change.getBefore().getConfig();
-                versions.putIfAbsent(revision(before), toVersion(before, ""));
+                ConfigDocument before =
+                        EncodedDocuments.currentVersion(change.getBefore().getConfig());
+                versions.putIfAbsent(revision(before), toVersion(toRow(before, "")));
             }
         }
+    }
+
+    private static void add(SequencedMap<Long, Version> versions, ConfigVersionRow row) {
+        versions.putLast(revision(row.getConfig()), toVersion(row));
+    }
+
+    /** Returns the version that a change adds to the history. A candidate is added when its release ends. */
+    private static Optional<ConfigVersionRow> versionMadeBy(RecordChange change, AuditEntry entry) {
+        ConfigDocument after = change.getAfter().getConfig();
+        ConfigDocument before = change.getBefore().getConfig();
+        ConfigRelease release = EncodedDocuments.releaseOf(after);
+        return switch (release.getState()) {
+            case CONFIG_RELEASE_STATE_UNSPECIFIED, UNRECOGNIZED -> Optional.of(toRow(after, entry.getReason()));
+            case CONFIG_RELEASE_STATE_RUNNING -> Optional.empty();
+            case CONFIG_RELEASE_STATE_PROMOTED -> Optional.of(toRow(EncodedDocuments.currentVersion(after), release));
+            // A region that has copied all records may never have had the candidate.
+            case CONFIG_RELEASE_STATE_ABORTED ->
+                Optional.of(before)
+                        .filter(record -> EncodedDocuments.releaseOf(record)
+                                .getCandidate()
+                                .equals(release.getCandidate()))
+                        .map(record -> toRow(EncodedDocuments.candidateVersion(record), release));
+        };
     }
 
     /**
@@ -120,7 +155,7 @@ public final class ConfigHistory {
      *
      * @param overlay the store with the current command's pending writes
      */
-    static void moveToHistoryTable(Overlay overlay, List<AuditEntry> compactedEntries) {
+    static void moveToHistoryTable(Overlay overlay, List<AuditEntry> compactedEntries, int featureLevel) {
         TreeMap<String, TreeMap<Long, ConfigVersionRow>> rowsByDocument = new TreeMap<>();
         TreeSet<String> deletedNames = new TreeSet<>();
         for (AuditEntry entry : compactedEntries) {
@@ -136,18 +171,19 @@ public final class ConfigHistory {
                     continue;
                 }
                 if (change.hasBefore()) {
-                    ConfigDocument before = change.getBefore().getConfig();
+                    ConfigDocument before =
+                            EncodedDocuments.currentVersion(change.getBefore().getConfig());
                     rows.putIfAbsent(revision(before), toRow(before, ""));
                 }
-                ConfigDocument after = change.getAfter().getConfig();
-                rows.put(revision(after), toRow(after, entry.getReason()));
+                versionMadeBy(change, entry).ifPresent(row -> rows.put(revision(row.getConfig()), row));
             }
         }
-        rowsByDocument.forEach((name, rows) -> moveToHistoryTable(overlay, name, rows, deletedNames.contains(name)));
+        rowsByDocument.forEach(
+                (name, rows) -> moveToHistoryTable(overlay, name, rows, deletedNames.contains(name), featureLevel));
     }
 
     private static void moveToHistoryTable(
-            Overlay overlay, String name, TreeMap<Long, ConfigVersionRow> rows, boolean wasDeleted) {
+            Overlay overlay, String name, TreeMap<Long, ConfigVersionRow> rows, boolean wasDeleted, int featureLevel) {
         byte[] prefix = historyPrefix(name);
         TreeSet<Long> stored = new TreeSet<>(newestRevisions(overlay, Tables.HISTORY, prefix));
         TreeSet<Long> retainedRevisions = new TreeSet<>(rows.keySet());
@@ -155,8 +191,16 @@ public final class ConfigHistory {
             retainedRevisions.addAll(stored);
         }
         // Versions that are still in the journal count towards the limit.
-        int freeSlots = MAX_VERSIONS
-                - newestRevisions(overlay, Tables.INDEX, journalPrefix(name)).size();
+        long inJournal =
+                newestRevisions(overlay, Tables.INDEX, journalPrefix(name)).size();
+        ConfigDocument current = featureLevel < FeatureLevel.CONFIG_RELEASES ? null : ConfigKind.find(overlay, name);
+        if (current != null && !rows.isEmpty()) {
+            // Some of the journal's entries may be steps of a release.
+            long newerVersions = ConfigKind.highestVersion(current)
+                    - rows.lastEntry().getValue().getConfig().getMeta().getVersion();
+            inJournal = newerVersions < 0 ? inJournal : Math.min(inJournal, newerVersions);
+        }
+        long freeSlots = MAX_VERSIONS - inJournal;
         while (retainedRevisions.size() > freeSlots) {
             retainedRevisions.pollFirst();
         }
@@ -191,11 +235,11 @@ public final class ConfigHistory {
      * Returns the key prefix of a document in the history table. Shards share that table, and their keys begin with a
      * namespace, so an empty first component keeps the two apart.
      */
-    private static byte[] historyPrefix(String name) {
+    static byte[] historyPrefix(String name) {
         return new KeyWriter().text("").text(name).toBytes();
     }
 
-    private static byte[] journalPrefix(String name) {
+    static byte[] journalPrefix(String name) {
         return RowKeys.auditByRecordPrefix(CONFIG.name(), name);
     }
 
@@ -207,7 +251,14 @@ public final class ConfigHistory {
         return ConfigVersionRow.newBuilder().setConfig(config).setReason(reason).build();
     }
 
-    private static Version toVersion(ConfigDocument config, String reason) {
+    private static ConfigVersionRow toRow(ConfigDocument candidate, ConfigRelease release) {
+        return toRow(candidate, release.getReason()).toBuilder()
+                .setReleaseState(release.getState())
+                .build();
+    }
+
+    private static Version toVersion(ConfigVersionRow row) {
+        ConfigDocument config = row.getConfig();
         RecordMeta meta = config.getMeta();
         return new Version(
                 ConfigVersion.newBuilder()
@@ -216,7 +267,9 @@ public final class ConfigHistory {
                         .setUpdatedAt(meta.getUpdatedAt())
                         .setUpdatedBy(meta.getUpdatedBy())
                         .setChangeTicket(meta.getChangeTicket())
-                        .setReason(reason)
+                        .setReason(row.getReason())
+                        .setReleaseState(row.getReleaseState())
+                        .setPurged(!EncodedDocuments.hasContent(config))
                         .build(),
                 config);
     }

@@ -1,19 +1,30 @@
 package io.meshkit.domain.config;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.query.Range;
 import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.KeyReader;
+import io.meshkit.storage.KeyWriter;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
+import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.RegistryRecord;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines how config documents (named text files or JSON objects) are stored, keyed by name. Their JSON content stays
@@ -35,12 +46,13 @@ public final class ConfigKind extends AbstractRecordKind<ConfigDocument> {
                 ConfigDocument::getMeta,
                 (config, meta) -> config.toBuilder().setMeta(meta).build(),
                 RegistryRecord.Builder::setConfig,
-                OnRestore.replace());
+                OnRestore.replace(RowKeys.CONFIG_RELEASES));
     }
 
     @Override
     public void register(HandlerTable handlers) {
         handlers.addMutations(ConfigHandlers.all());
+        handlers.addMutations(ReleaseHandlers.all());
         handlers.addMutation(CanaryHandler.create());
         handlers.addQueries(ConfigQueries.all());
     }
@@ -75,6 +87,61 @@ public final class ConfigKind extends AbstractRecordKind<ConfigDocument> {
     }
 
     @Override
+    public boolean hasDocumentName() {
+        return true;
+    }
+
+    /** The steps of a release create no version, and the number of an aborted candidate is not used again. */
+    @Override
+    public long nextVersion(ConfigDocument before, ConfigDocument after) {
+        ConfigRelease release = EncodedDocuments.releaseOf(after);
+        return release.hasCurrent() ? release.getCurrent().getVersion() : highestVersion(before) + 1;
+    }
+
+    static long highestVersion(ConfigDocument config) {
+        return Math.max(
+                config.getMeta().getVersion(),
+                EncodedDocuments.releaseOf(config).getCandidate().getVersion());
+    }
+
+    /** Writing the current content again changes nothing, even if the record still describes an ended release. */
+    @Override
+    public boolean sameContent(ConfigDocument current, ConfigDocument candidate) {
+        boolean isPlainWrite = !EncodedDocuments.releaseOf(candidate).hasCurrent();
+        return super.sameContent(isPlainWrite ? EncodedDocuments.currentVersion(current) : current, candidate);
+    }
+
+    @Override
+    public List<byte[]> indexKeys(ConfigDocument config) {
+        return ConfigReleases.isRunning(EncodedDocuments.releaseOf(config))
+                ? List.of(new KeyWriter()
+                        .tag(RowKeys.CONFIG_RELEASES)
+                        .text(config.getName())
+                        .toBytes())
+                : List.of();
+    }
+
+    /** Returns the names of the documents that have a running release. */
+    public static List<String> namesWithRelease(StoreView view) {
+        List<String> names = new ArrayList<>();
+        try (Cursor index =
+                Range.prefix(Tables.INDEX, new byte[] {RowKeys.CONFIG_RELEASES}).scan(view)) {
+            while (index.next()) {
+                KeyReader key = new KeyReader(index.key());
+                key.tag();
+                names.add(key.text());
+            }
+        }
+        return names;
+    }
+
+    /** Returns the document in the form of {@link #read}, or null. */
+    public static @Nullable ConfigDocument find(StoreView view, String name) {
+        byte[] row = view.get(Tables.RECORDS, CONFIG.ref(name).key());
+        return row == null ? null : CONFIG.read(row);
+    }
+
+    @Override
     public long countMax(DomainLimits limits) {
         return limits.configsMax();
     }
@@ -82,7 +149,7 @@ public final class ConfigKind extends AbstractRecordKind<ConfigDocument> {
     @Override
     public void onJournalCompacted(Overlay overlay, List<AuditEntry> removedEntries, int featureLevel) {
         if (featureLevel >= FeatureLevel.CONFIG_FILES) {
-            ConfigHistory.moveToHistoryTable(overlay, removedEntries);
+            ConfigHistory.moveToHistoryTable(overlay, removedEntries, featureLevel);
         }
     }
 }

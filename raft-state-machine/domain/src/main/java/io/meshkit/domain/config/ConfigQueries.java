@@ -15,12 +15,14 @@ import io.meshkit.domain.query.RecordLookup;
 import io.meshkit.domain.query.SortFields;
 import io.meshkit.domain.query.Sorting;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
 import io.meshkit.v1.GetConfigVersionRequest;
@@ -55,9 +57,10 @@ public final class ConfigQueries {
         if (!check.id("name", request.getName()).isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        ListConfigHistoryResponse.Builder response = ListConfigHistoryResponse.newBuilder();
+        ListConfigHistoryResponse.Builder response = ListConfigHistoryResponse.newBuilder()
+                .setPurging(PurgeSteps.isRemovingContent(view, request.getName()));
         ConfigHistory.listVersions(view, request.getName()).forEach(version -> response.addVersions(version.summary()));
-        return response.getVersionsCount() == 0
+        return response.getVersionsCount() == 0 && !response.getPurging()
                 ? new QueryResult.Refused(Errors.notFound(CONFIG.name(), request.getName()))
                 : new QueryResult.Answered(response.build());
     }
@@ -70,11 +73,15 @@ public final class ConfigQueries {
         }
         ConfigDocument config = ConfigHistory.getAtRevision(view, request.getName(), revision);
         if (config == null) {
+            return new QueryResult.Refused(noSuchVersion(request.getName(), revision));
+        }
+        if (!EncodedDocuments.hasContent(config)) {
             return new QueryResult.Refused(Errors.of(
                     ErrorCode.NOT_FOUND,
-                    "config " + request.getName() + " has no version at revision " + revision
-                            + ", or that version is no longer kept",
-                    "To list the revisions, run: omnirelay mesh config history " + request.getName()));
+                    "the content of version " + config.getMeta().getVersion() + " of config " + request.getName()
+                            + " was purged",
+                    "To see who purged it and why, run: omnirelay mesh audit list --kind config_purge --name "
+                            + request.getName()));
         }
         return new QueryResult.Answered(
                 GetConfigVersionResponse.newBuilder()
@@ -84,6 +91,13 @@ public final class ConfigQueries {
                         GetConfigVersionResponse.getDescriptor().findFieldByName("config"),
                         List.of(new EncodedRows.Row(
                                 CONFIG.ref(request.getName()).key(), Bytes.of(config)))));
+    }
+
+    static ErrorDetail noSuchVersion(String name, long revision) {
+        return Errors.of(
+                ErrorCode.NOT_FOUND,
+                "config " + name + " has no version at revision " + revision + ", or that version is no longer kept",
+                "To list the revisions, run: omnirelay mesh config history " + name);
     }
 
     private static QueryResult get(StoreView view, GetConfigRequest request, Check check) {

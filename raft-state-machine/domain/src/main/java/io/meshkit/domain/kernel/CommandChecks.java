@@ -116,10 +116,10 @@ final class CommandChecks {
         checksSuspended = false;
     }
 
-    /** Adds the policies that apply to this RPC in the namespace and cluster. */
-    void collectPolicies(String rpcName, String namespace, String cluster) {
+    /** Adds the policies that apply to this RPC on the subject. */
+    void collectPolicies(String rpcName, Policies.Subject subject) {
         if (policies != Policies.NONE) {
-            policies.collectMatching(rpcName, Requests.rpcName(command), namespace, cluster, matchedPolicies);
+            policies.collectMatching(rpcName, Requests.rpcName(command), subject, matchedPolicies);
         }
     }
 
@@ -155,7 +155,12 @@ final class CommandChecks {
     private <T extends Message> void collectPolicies(RecordRef<T> ref, @Nullable T record) {
         if (record != null && policies != Policies.NONE) {
             RecordKind<T> kind = ref.kind();
-            collectPolicies(Requests.rpcName(operation), kind.namespace(ref.name()), kind.cluster(record));
+            collectPolicies(
+                    Requests.rpcName(operation),
+                    new Policies.Subject(
+                            kind.namespace(ref.name()),
+                            kind.cluster(record),
+                            kind.hasDocumentName() ? ref.name() : ""));
         }
     }
 }

@@ -20,6 +20,7 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PolicyRequirement;
+import io.meshkit.v1.PurgedEntry;
 import io.meshkit.v1.QuorumKeyRow;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RecordMeta;
@@ -53,6 +54,7 @@ public final class CommandContext {
     private final long term;
     private final StagedChanges stagedChanges;
     private final List<DeniedAttempt> denials = new ArrayList<>();
+    private final List<PurgedEntry> purgedEntries = new ArrayList<>();
     private final Supplier<Mutation> mutation;
     private final Message command;
     private final Budget budget;
@@ -259,7 +261,7 @@ public final class CommandContext {
      * @param cluster the id of the affected cluster of peers, or empty
      */
     public void applyPoliciesOf(String rpcName, String cluster) {
-        checks.collectPolicies(rpcName, "", cluster);
+        checks.collectPolicies(rpcName, new Policies.Subject("", cluster, ""));
     }
 
     /** Applies the action policies of another RPC, for an effect that concerns no particular cluster. */
@@ -287,6 +289,11 @@ public final class CommandContext {
 
     public Authority authority() {
         return checks.authority();
+    }
+
+    /** Returns the list of the earlier audit entries from which this command has removed content. */
+    List<PurgedEntry> purgedEntries() {
+        return purgedEntries;
     }
 
     List<DeniedAttempt> denials() {
@@ -473,7 +480,7 @@ public final class CommandContext {
     }
 
     /** Returns the record as it would be stored, with its new header and derived fields. */
-    <T extends Message> T withNewHeader(RecordRef<T> ref, @Nullable T before, T candidate) {
+    public <T extends Message> T withNewHeader(RecordRef<T> ref, @Nullable T before, T candidate) {
         RecordKind<T> kind = ref.kind();
         // Below, lastModRevision is positive only once records have been replicated between regions.
         RecordMeta requestedMeta = kind.meta(candidate);
@@ -482,7 +489,7 @@ public final class CommandContext {
         RecordMeta.Builder meta = before == null
                 ? RecordMeta.newBuilder().setCreateRevision(revision)
                 : kind.meta(before).toBuilder().clearLabels().clearAnnotations();
-        meta.setVersion(meta.getVersion() + 1)
+        meta.setVersion(before == null ? 1 : kind.nextVersion(before, candidate))
                 .setModRevision(revision)
                 .setUpdatedAt(time())
                 .setUpdatedBy(caller.principal())

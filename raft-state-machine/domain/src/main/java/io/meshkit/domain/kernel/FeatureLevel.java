@@ -144,6 +144,9 @@ public final class FeatureLevel {
     /** Only the revocation of an administrator's token reads the other tokens. */
     public static final int ADMIN_TOKEN_CHECK = 7;
 
+    /** The steps of a config document's release do not count towards its retained versions. */
+    public static final int CONFIG_RELEASES = 7;
+
     /**
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.JournalSummaries;
@@ -15,10 +16,15 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PurgedEntry;
+import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RegistryRecord;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +71,8 @@ public final class Journal {
                 .setTerm(context.term())
                 .setLogIndex(logIndex)
                 .setCredential(context.caller().credentialLabel())
-                .addAllDenied(context.denials());
+                .addAllDenied(context.denials())
+                .addAllPurgedEntries(context.purgedEntries());
         if (origin != null) {
             tail.setOrigin(origin);
         }
@@ -108,12 +115,68 @@ public final class Journal {
         counters.skipTo(entry.getRevision());
         counters.revision = entry.getRevision();
         counters.chainHash = entry.getHash();
+        byte[] row = toRow(entry);
+        put(overlay, counters, entry, row, row.length);
+    }
+
+    /** Returns the uncompressed row of an entry that already has its hash. */
+    private static byte[] toRow(AuditEntry entry) {
         ByteString content =
                 ByteString.copyFrom(Bytes.of(entry.toBuilder().clearHash().build()));
-        ByteString hash =
-                AuditEntry.newBuilder().setHash(entry.getHash()).build().toByteString();
-        byte[] row = content.concat(hash).toByteArray();
-        put(overlay, counters, entry, row, row.length);
+        return content.concat(
+                        AuditEntry.newBuilder().setHash(entry.getHash()).build().toByteString())
+                .toByteArray();
+    }
+
+    /**
+     * Passes each record of an entry through the function, and replaces the entry if that changes one. The entry keeps its
+     * hash, so later ones still follow from it. The present command's entry records a hash of what is left.
+     *
+     * @return the number of bytes read
+     */
+    public static long redact(CommandContext context, long revision, UnaryOperator<RegistryRecord> withoutContent) {
+        byte[] key = RowKeys.journal(revision);
+        byte[] row = JournalRows.unpack(Objects.requireNonNull(context.overlay().get(Tables.JOURNAL, key)));
+        AuditEntry original = EncodedDocuments.readAuditEntry(row);
+        AuditEntry.Builder entry = original.toBuilder();
+        for (RecordChange.Builder change : entry.getChangesBuilderList()) {
+            if (change.hasBefore()) {
+                change.setBefore(withoutContent.apply(change.getBefore()));
+            }
+            if (change.hasAfter()) {
+                change.setAfter(withoutContent.apply(change.getAfter()));
+            }
+        }
+        if (entry.build().equals(original)) {
+            return row.length;
+        }
+        if (entry.hasOrigin()) {
+            // The response that other regions keep for a retry may contain the record.
+            entry.getOriginBuilder().clearRetry();
+        }
+        AuditEntry redacted = entry.setPurgedBy(context.nextRevision()).build();
+        byte[] newRow = toRow(redacted);
+        context.overlay().put(Tables.JOURNAL, key, newRow);
+        byte[] content = Bytes.of(redacted);
+        context.purgedEntries()
+                .add(PurgedEntry.newBuilder()
+                        .setRevision(revision)
+                        .setHash(ByteString.copyFrom(hash(hashBefore(context, key), content, content.length)))
+                        .build());
+        context.forceAuditEntry();
+        StateCounters counters = context.counters();
+        counters.journalBytes += newRow.length - row.length;
+        // A watch or a region that replayed the entry would take the missing content for an empty document.
+        counters.lowWatermark = Math.max(counters.lowWatermark, revision + 1);
+        return row.length;
+    }
+
+    private static byte[] hashBefore(CommandContext context, byte[] key) {
+        try (Cursor earlier = context.overlay().scanDescending(Tables.JOURNAL, Bytes.NONE, key)) {
+            ByteString hash =
+                    earlier.next() ? JournalRows.parse(earlier.value()).getHash() : context.counters().auditBaseHash;
+            return hash.isEmpty() ? new byte[StateRows.HASH_BYTES] : hash.toByteArray();
+        }
     }
 
     private static void put(

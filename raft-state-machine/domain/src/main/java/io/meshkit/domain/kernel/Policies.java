@@ -20,7 +20,7 @@ public interface Policies {
     Policies NONE = new Policies() {
         @Override
         public void collectMatching(
-                String rpcName, String commandRpcName, String namespace, String cluster, SortedSet<String> policyIds) {}
+                String rpcName, String commandRpcName, Subject subject, SortedSet<String> policyIds) {}
 
         @Override
         public List<PolicyRequirement> requirements(SortedSet<String> policyIds, CommandContext context) {
@@ -36,16 +36,16 @@ public interface Policies {
         }
     };
 
+    /** The properties of a changed record to which a policy can be limited. Those that the record lacks are empty. */
+    record Subject(String namespace, String cluster, String document) {}
+
     /**
      * Adds the ids of the policies that apply to one change of a record.
      *
      * @param rpcName the RPC that makes the change
      * @param commandRpcName the RPC of the whole command, which differs in a transaction or a batch
-     * @param namespace the record's namespace, or empty
-     * @param cluster the record's cluster, or empty
      */
-    void collectMatching(
-            String rpcName, String commandRpcName, String namespace, String cluster, SortedSet<String> policyIds);
+    void collectMatching(String rpcName, String commandRpcName, Subject subject, SortedSet<String> policyIds);
 
     /** Returns what these policies require of the command, and whether each requirement is met. */
     List<PolicyRequirement> requirements(SortedSet<String> policyIds, CommandContext context);

@@ -87,6 +87,11 @@ public interface RecordKind<T extends Message> {
         return indexKeys(record);
     }
 
+    /** Returns the version number that a record gets when it changes. */
+    default long nextVersion(T before, T after) {
+        return meta(before).getVersion() + 1;
+    }
+
     /** Returns the record with its computed fields filled in from its other fields and its header. */
     default T withDerivedFields(T record) {
         return record;
@@ -170,6 +175,11 @@ public interface RecordKind<T extends Message> {
     /** Returns the peer role that role bindings are matched against; empty if the record has none. */
     default String peerRole(T record) {
         return "";
+    }
+
+    /** Returns true if the records are named after config documents, so that policies for those documents apply. */
+    default boolean hasDocumentName() {
+        return false;
     }
 
     /** Returns true if records of the kind are clusters or belong to one. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All action policies in one version of the state, loaded into memory. An action policy names RPCs ("verbs"),
- * optionally within certain namespaces or clusters, and requires a reason, a change ticket or approvals from other
+ * optionally for certain namespaces, clusters or config documents, and requires a reason, a change ticket or approvals from other
  * people for them.
  *
  * <p>This class finds the policies that match a change, and evaluates whether the command meets their requirements.
@@ -44,18 +44,36 @@ public final class ActionPolicies implements Policies {
 
     /** Returns true if the policy requires an approval for the RPC on the cluster's record. */
     public static boolean requiresApproval(ActionPolicy policy, String rpcName, String cluster) {
-        return policy.getRequiredApprovals() > 0 && matchesRecord(policy, "", cluster) && matchesRpc(policy, rpcName);
+        return policy.getRequiredApprovals() > 0
+                && matchesRecord(policy, new Subject("", cluster, ""))
+                && matchesRpc(policy, rpcName);
     }
 
-    private static boolean matchesRecord(ActionPolicy policy, String namespace, String cluster) {
-        return (policy.getNamespacesCount() == 0 || policy.getNamespacesList().contains(namespace))
-                && (policy.getClustersCount() == 0 || policy.getClustersList().contains(cluster));
+    private static boolean matchesRecord(ActionPolicy policy, Subject subject) {
+        return (policy.getNamespacesCount() == 0 || policy.getNamespacesList().contains(subject.namespace()))
+                && (policy.getClustersCount() == 0 || policy.getClustersList().contains(subject.cluster()))
+                && (policy.getConfigsCount() == 0
+                        || policy.getConfigsList().stream()
+                                .anyMatch(pattern -> matchesDocument(pattern, subject.document())));
+    }
+
+    private static boolean matchesDocument(String pattern, String name) {
+        int wildcard = pattern.indexOf(WILDCARD);
+        return wildcard < 0
+                ? pattern.equals(name)
+                : !name.isEmpty()
+                        && name.startsWith(pattern.substring(0, wildcard))
+                        && name.substring(wildcard).endsWith(pattern.substring(wildcard + 1));
     }
 
     /** Returns true if the policy names the RPC, exactly or by its prefix. */
     public static boolean matchesRpc(ActionPolicy policy, String rpcName) {
         // A policy on PatchConfig also covers PutConfig, which would otherwise bypass it.
         if (rpcName.equals("PutConfig") && matchesRpc(policy, "PatchConfig")) {
+            return true;
+        }
+        // A release writes the document too. Aborting one restores what was approved before, and must be quick.
+        if ((rpcName.equals("ReleaseConfig") || rpcName.equals("PromoteConfig")) && matchesRpc(policy, "PutConfig")) {
             return true;
         }
         for (String rpcPattern : policy.getVerbsList()) {
@@ -74,11 +92,9 @@ public final class ActionPolicies implements Policies {
      * @param commandRpcName the RPC of the whole command, which differs from the change's own RPC in a transaction
      */
     @Override
-    public void collectMatching(
-            String rpcName, String commandRpcName, String namespace, String cluster, SortedSet<String> ids) {
+    public void collectMatching(String rpcName, String commandRpcName, Subject subject, SortedSet<String> ids) {
         for (ActionPolicy policy : byId.values()) {
-            if (matchesRecord(policy, namespace, cluster)
-                    && (matchesRpc(policy, rpcName) || matchesRpc(policy, commandRpcName))) {
+            if (matchesRecord(policy, subject) && (matchesRpc(policy, rpcName) || matchesRpc(policy, commandRpcName))) {
                 ids.add(policy.getId());
             }
         }
@@ -145,9 +161,9 @@ public final class ActionPolicies implements Policies {
     }
 
     /** Returns what the policies require of an RPC on one record. */
-    List<PolicyRequirement> requirementsForRecord(String rpcName, String namespace, String cluster) {
+    List<PolicyRequirement> requirementsForRecord(String rpcName, Subject subject) {
         TreeSet<String> ids = new TreeSet<>();
-        collectMatching(rpcName, rpcName, namespace, cluster, ids);
+        collectMatching(rpcName, rpcName, subject, ids);
         return ids.stream().flatMap(id -> requirementsOf(policy(id)).stream()).toList();
     }
 

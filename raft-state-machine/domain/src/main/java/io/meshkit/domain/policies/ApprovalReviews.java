@@ -58,7 +58,7 @@ public final class ApprovalReviews {
 
     /** The RPCs that are complete after one call, and whose response the requester does not need. */
     private static final Pattern APPLICABLE_RPCS = Pattern.compile(
-            "\\w+(Peer|Cluster|Shard|ShardStatus|Config|Service|Role|Policy|Quota|Plan|Access|Writes)|Revoke\\w+|Transact|PromoteRegion");
+            "\\w+(Peer|Cluster|Shard|ShardStatus|Config|ConfigRelease|Service|Role|Policy|Quota|Plan|Access|Writes)|Revoke\\w+|Transact|PromoteRegion");
 
     /** Evaluates a command without writing anything, and passes on the changes that it would make. */
     public interface DryRuns {

@@ -22,6 +22,7 @@ import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApprovalVote;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.ReleaseConfigRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -139,7 +140,8 @@ final class Approvals {
         Mutation mutation = context.mutation();
         // A config document cannot be split into smaller mutations, so it has its own size limit. Its non-ASCII
         // characters are not escaped, so that approvers can read them.
-        boolean isConfigDocument = context.command() instanceof PutConfigRequest;
+        boolean isConfigDocument =
+                context.command() instanceof PutConfigRequest || context.command() instanceof ReleaseConfigRequest;
         String mutationText = TextFormat.printer()
                 .emittingSingleLine(true)
                 .escapingNonAscii(!isConfigDocument)

@@ -5,6 +5,7 @@ import static io.meshkit.domain.policies.ActionPolicyKind.ACTION_POLICY;
 import io.meshkit.domain.access.AccessChecks;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.Policies;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
@@ -72,6 +73,20 @@ public final class PolicyHandlers {
                                         "Specify the name of an RPC or a pattern, such as DrainPeer, Delete* or *.")))
                 .ids(field + "namespaces", policy.getNamespacesList())
                 .ids(field + "clusters", policy.getClustersList())
+                .each(
+                        field + "configs",
+                        policy.getConfigsCount(),
+                        i -> check.that(
+                                Check.isId(policy.getConfigs(i).replaceFirst("\\*", "x")),
+                                () -> Errors.invalid(
+                                        field + "configs[" + i + "]",
+                                        "invalid document pattern " + Check.quote(policy.getConfigs(i)),
+                                        "Specify the name of a document, with at most one *, such as *-prod.")))
+                .that(
+                        policy.getConfigsCount() == 0 || policy.getNamespacesCount() + policy.getClustersCount() == 0,
+                        field + "configs",
+                        "the policy would match nothing, because a config document has no namespace or cluster",
+                        "Create a separate policy for the documents.")
                 .that(
                         policy.getRequireReason() || policy.getRequireTicket() || policy.getRequiredApprovals() > 0,
                         () -> Errors.invalid(
@@ -120,13 +135,9 @@ public final class PolicyHandlers {
         return ActionPolicies.readAll(view).requirementsForRpc(verb);
     }
 
-    /**
-     * Returns what the policies require of an RPC on one record.
-     *
-     * @param cluster the record's cluster, or empty
-     */
-    public static List<PolicyRequirement> requirements(StoreView view, String verb, String namespace, String cluster) {
-        return ActionPolicies.readAll(view).requirementsForRecord(verb, namespace, cluster);
+    /** Returns what the policies require of an RPC on one record. */
+    public static List<PolicyRequirement> requirements(StoreView view, String verb, Policies.Subject subject) {
+        return ActionPolicies.readAll(view).requirementsForRecord(verb, subject);
     }
 
     /** Returns true if the policy names the RPC, exactly or by its prefix. */

@@ -9,9 +9,11 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.Value;
 import com.google.protobuf.WireFormat;
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.storage.StorageException;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigVersionRow;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
@@ -19,13 +21,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads config records and audit entries while leaving the JSON documents in them serialized. A parsed document can
  * take 50 times the memory of its bytes, and only a patch needs its content.
  *
- * <p>In the resulting <i>encoded form</i> of a record, the document is kept as bytes among the protobuf unknown fields.
+ * <p>In the resulting <i>encoded form</i> of a record, the document and the fields after it are kept as bytes among the protobuf unknown fields.
  * Such a record serializes exactly like the parsed one, but {@code getDocument} does not return its content, and it
  * cannot be printed as JSON. The class also counts a document's JSON values without parsing it, for cost limits.
  */
@@ -34,6 +38,7 @@ public final class EncodedDocuments {
     public static final int VALUE_BYTES = 16;
 
     private static final int DOCUMENT_FIELD = ConfigDocument.DOCUMENT_FIELD_NUMBER;
+    private static final int CANDIDATE_FIELD = ConfigDocument.CANDIDATE_DOCUMENT_FIELD_NUMBER;
     private static final int CONFIG_FIELD = RegistryRecord.CONFIG_FIELD_NUMBER;
     private static final ByteString CONFIG_KIND = ByteString.copyFromUtf8("config");
 
@@ -45,55 +50,87 @@ public final class EncodedDocuments {
     }
 
     private static ConfigDocument readConfig(ByteString row) {
+        List<WireField> fields = WireField.split(row);
+        // Protobuf writes unknown fields last, so all fields from the document on must stay serialized, or none.
+        boolean staysEncoded = fields.stream().anyMatch(field -> field.number() == DOCUMENT_FIELD)
+                && fields.stream().noneMatch(field -> field.number() == ConfigDocument.TEXT_FIELD_NUMBER);
         ConfigDocument.Builder config = ConfigDocument.newBuilder();
-        ByteString document = null;
-        for (WireField field : WireField.split(row)) {
-            if (field.contentOf(DOCUMENT_FIELD) == null) {
-                field.mergeInto(config);
+        for (WireField field : fields) {
+            if (staysEncoded && field.number() >= DOCUMENT_FIELD && field.content() != null) {
+                addEncoded(
+                        config,
+                        field.number(),
+                        UnsafeByteOperations.unsafeWrap(field.content().toByteArray()));
             } else {
-                document = field.content();
+                field.mergeInto(config);
             }
         }
-        if (document == null) {
-            return config.build();
-        }
-        // Protobuf writes unknown fields last, so with a text field the encoded form would serialize in a different
-        // order than the parsed one. Such a record is therefore parsed in full.
-        return config.hasText()
-                ? Bytes.parse(ConfigDocument.parser(), row.toByteArray())
-                : withDocument(config, document.toByteArray());
+        return config.build();
     }
 
     /** Converts a parsed config record to the encoded form. */
     public static ConfigDocument toEncodedForm(ConfigDocument config) {
-        return config.hasDocument() && !config.hasText()
-                ? withDocument(config.toBuilder().clearDocument(), Bytes.of(config.getDocument()))
-                : config;
+        return config.hasDocument() ? readConfig(Bytes.of(config)) : config;
     }
 
-    private static ConfigDocument withDocument(ConfigDocument.Builder config, byte[] document) {
-        UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
-                .addLengthDelimited(UnsafeByteOperations.unsafeWrap(document))
-                .build();
-        return config.mergeUnknownFields(UnknownFieldSet.newBuilder()
-                        .addField(DOCUMENT_FIELD, field)
+    private static void addEncoded(ConfigDocument.Builder config, int number, ByteString content) {
+        config.mergeUnknownFields(UnknownFieldSet.newBuilder()
+                .addField(
+                        number,
+                        UnknownFieldSet.Field.newBuilder()
+                                .addLengthDelimited(content)
+                                .build())
+                .build());
+    }
+
+    private static List<ByteString> encoded(ConfigDocument config, int number) {
+        return config.getUnknownFields().getField(number).getLengthDelimitedList();
+    }
+
+    /** Returns the record's release, which has no state if there is none. The record may be in either form. */
+    public static ConfigRelease releaseOf(ConfigDocument config) {
+        return encoded(config, ConfigDocument.RELEASE_FIELD_NUMBER).stream()
+                .map(release -> Bytes.parse(ConfigRelease.parser(), release.toByteArray()))
+                .findFirst()
+                .orElse(config.getRelease());
+    }
+
+    /** Like {@link ConfigReleases#current}, for a record in either form. */
+    public static ConfigDocument currentVersion(ConfigDocument config) {
+        return version(config, ConfigReleases::current, DOCUMENT_FIELD);
+    }
+
+    /** Like {@link ConfigReleases#candidate}, for a record in either form. */
+    public static ConfigDocument candidateVersion(ConfigDocument config) {
+        return version(config, ConfigReleases::candidate, CANDIDATE_FIELD);
+    }
+
+    private static ConfigDocument version(ConfigDocument config, UnaryOperator<ConfigDocument> select, int field) {
+        ConfigRelease release = releaseOf(config);
+        if (!release.hasCurrent()) {
+            return config;
+        }
+        ConfigDocument.Builder version = select
+                .apply(config.toBuilder()
+                        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                        .setRelease(release)
                         .build())
-                .build();
+                .toBuilder();
+        encoded(config, field).forEach(document -> addEncoded(version, DOCUMENT_FIELD, document));
+        return version.build();
+    }
+
+    /** Returns false for a version whose content was purged. */
+    public static boolean hasContent(ConfigDocument version) {
+        return version.hasText()
+                || version.hasDocument()
+                || !encoded(version, DOCUMENT_FIELD).isEmpty();
     }
 
     /** Returns a copy of the message in which all documents are parsed. */
     @SuppressWarnings("unchecked") // A message's parser makes messages of its own type.
     public static <M extends Message> M toParsedForm(M message) {
         return (M) Bytes.parse(message.getParserForType(), message.toByteArray());
-    }
-
-    /** Returns the record, whether parsed or in encoded form, without its JSON document. */
-    public static ConfigDocument.Builder withoutDocument(ConfigDocument config) {
-        return config.toBuilder()
-                .clearDocument()
-                .setUnknownFields(config.getUnknownFields().toBuilder()
-                        .clearField(DOCUMENT_FIELD)
-                        .build());
     }
 
     /**
@@ -178,12 +215,10 @@ public final class EncodedDocuments {
     }
 
     private static long countValues(ConfigDocument config) {
-        long values = 0;
-        for (ByteString document :
-                config.getUnknownFields().getField(DOCUMENT_FIELD).getLengthDelimitedList()) {
-            values += count(document.newCodedInput(), Part.STRUCT);
-        }
-        return values;
+        return Stream.of(DOCUMENT_FIELD, CANDIDATE_FIELD)
+                .flatMap(field -> encoded(config, field).stream())
+                .mapToLong(document -> count(document.newCodedInput(), Part.STRUCT))
+                .sum();
     }
 
     /** Counts the objects, arrays and scalars, at any depth, in the document of a config record's row. */
@@ -204,7 +239,7 @@ public final class EncodedDocuments {
         Part inField(int fieldNumber) {
             // In a protobuf map entry, field 2 is the value.
             return switch (this) {
-                case RECORD -> fieldNumber == DOCUMENT_FIELD ? STRUCT : null;
+                case RECORD -> fieldNumber == DOCUMENT_FIELD || fieldNumber == CANDIDATE_FIELD ? STRUCT : null;
                 case STRUCT -> fieldNumber == Struct.FIELDS_FIELD_NUMBER ? MEMBER : null;
                 case MEMBER -> fieldNumber == 2 ? VALUE : null;
                 case LIST -> fieldNumber == ListValue.VALUES_FIELD_NUMBER ? VALUE : null;

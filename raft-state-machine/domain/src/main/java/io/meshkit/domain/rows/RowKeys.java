@@ -65,6 +65,8 @@ public final class RowKeys {
     public static final int SHARDS_BY_LABEL = 12;
     /** The active clusters that fail over automatically. */
     public static final int CLUSTERS_MONITORED = 13;
+    /** The config documents that have a running release. */
+    public static final int CONFIG_RELEASES = 14;
 
     /** Key: subject type (principal or group), subject, role binding id. */
     public static final int BINDINGS_BY_SUBJECT = 20;

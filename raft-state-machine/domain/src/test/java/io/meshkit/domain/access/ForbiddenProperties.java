@@ -15,11 +15,13 @@ import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.testing.SampledTries;
+import io.meshkit.v1.AbortConfigReleaseRequest;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.CancelRebalancePlanRequest;
 import io.meshkit.v1.ClaimShardsRequest;
+import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.CreateRebalancePlanRequest;
 import io.meshkit.v1.Credential;
@@ -34,10 +36,13 @@ import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.MakeTokenRenewableRequest;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.NamespaceQuota;
 import io.meshkit.v1.PauseRebalancePlanRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Permission;
+import io.meshkit.v1.PromoteConfigRequest;
+import io.meshkit.v1.PurgeConfigRequest;
 import io.meshkit.v1.PutActionPolicyRequest;
 import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.PutIssuingPolicyRequest;
@@ -48,6 +53,7 @@ import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.ReleaseConfigRequest;
 import io.meshkit.v1.ReleaseShardsRequest;
 import io.meshkit.v1.RemoveWorkerRequest;
 import io.meshkit.v1.ResumeRebalancePlanRequest;
@@ -154,6 +160,18 @@ class ForbiddenProperties {
                     .setNamespace(ShardFleet.NS)
                     .build(),
             Make.shard(ShardFleet.NS, "s", ""),
+            ReleaseConfigRequest.newBuilder()
+                    .setName("a")
+                    .setText(ConfigText.newBuilder().setContent("y"))
+                    .setPlan(ConfigReleasePlan.newBuilder().addPercentages(5))
+                    .build(),
+            PromoteConfigRequest.newBuilder().setName("a").setRevision(1).build(),
+            AbortConfigReleaseRequest.newBuilder().setName("a").build(),
+            PurgeConfigRequest.newBuilder()
+                    .setName("a")
+                    .setAll(true)
+                    .setOptions(MutationOptions.newBuilder().setReason("r"))
+                    .build(),
             PutConfigRequest.newBuilder()
                     .setName("a")
                     .setText(ConfigText.newBuilder().setContent("x"))

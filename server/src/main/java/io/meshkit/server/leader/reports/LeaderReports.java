@@ -4,6 +4,8 @@ import static io.meshkit.domain.replication.ReplicationKind.REPLICATION;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.Message;
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.replication.RegionStates;
@@ -15,6 +17,7 @@ import io.meshkit.internal.v1.StoreReportsRequest;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.leader.reports.ReportStore.StoredReport;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigInstance;
 import io.meshkit.v1.ConfigInstanceState;
 import io.meshkit.v1.GetConfigStatusRequest;
@@ -25,6 +28,7 @@ import io.meshkit.v1.ReportConfigResponse;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +44,13 @@ public final class LeaderReports {
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final long JITTER_MAX_MS = 5_000;
 
-    private record LeaderTerm(long number, long startMs, ReportStore store) {}
+    private static final List<ConfigInstanceState> STATE_ORDER = List.of(
+            ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED,
+            ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED,
+            ConfigInstanceState.CONFIG_INSTANCE_STATE_CANDIDATE,
+            ConfigInstanceState.CONFIG_INSTANCE_STATE_APPLIED);
+
+    private record LeaderTerm(long number, long startMs, ReportStore store, Releases releases) {}
 
     private final Replica replica;
     private final InstantSource clock;
@@ -70,7 +80,7 @@ public final class LeaderReports {
                 requireLeader().store().put(request.getPrincipal(), request.getReportsList(), clock.millis());
         droppedCounter.inc(outcome.dropped());
         return ReportConfigResponse.newBuilder()
-                .setInterval(Times.duration(ReportStore.INTERVAL_MS))
+                .setInterval(Times.duration(outcome.intervalMs()))
                 // Clients spread their reports over 1 ms per stored report, which limits one principal to about 1,000
                 // calls per second.
                 .setJitter(Times.duration(Math.min(JITTER_MAX_MS, outcome.storedCount())))
@@ -86,27 +96,34 @@ public final class LeaderReports {
     public ReadReportsResponse read(ReadReportsRequest readRequest) {
         LeaderTerm leaderTerm = requireLeader();
         GetConfigStatusRequest request = readRequest.getRequest();
-        long revision = readRequest.getCurrent().getRevision();
+        ReportedVersions versions = new ReportedVersions(readRequest.getCurrent(), readRequest.getRelease());
         ReportStore.DocumentReports documentReports = leaderTerm.store().reportsFor(request.getName());
         List<StoredReport> matchingReports = documentReports.reports().stream()
                 .filter(report -> report.key().instance().contains(request.getSearch())
                         || report.key().principal().contains(request.getSearch()))
-                .sorted(Comparator.comparing(report -> stateOf(report, revision)))
+                .sorted(Comparator.comparing(report -> STATE_ORDER.indexOf(versions.stateOf(report))))
                 .toList();
         ReadReportsResponse.Builder response = ReadReportsResponse.newBuilder();
         int bytes = 0;
         for (int i = 0; i < Math.min(matchingReports.size(), request.getLimit()) && bytes < RESPONSE_BYTES_MAX; i++) {
-            Row row = rowOf(matchingReports.get(i), revision);
+            Row row = rowOf(matchingReports.get(i), versions);
             bytes += row.getSerializedSize();
             response.addRows(row);
         }
         GetConfigStatusResponse.Builder summary = GetConfigStatusResponse.newBuilder()
                 .setName(request.getName())
-                .setCurrent(readRequest.getCurrent())
-                .setApplied(count(documentReports, revision, ConfigInstanceState.CONFIG_INSTANCE_STATE_APPLIED))
-                .setRejected(count(documentReports, revision, ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED))
-                .setOutdated(count(documentReports, revision, ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED))
+                .setCurrent(versions.current())
+                .setCandidate(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_CANDIDATE))
+                .setApplied(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_APPLIED))
+                .setRejected(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED))
+                .setOutdated(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED))
                 .setOmitted(matchingReports.size() - response.getRowsCount());
+        if (readRequest.hasRelease()) {
+            summary.setRelease(readRequest.getRelease());
+        }
+        if (ConfigReleases.isRunning(readRequest.getRelease())) {
+            summary.setReleaseProgress(leaderTerm.releases().progress(request.getName()));
+        }
         if (Math.abs(clock.millis() - leaderTerm.startMs()) < ReportStore.INTERVAL_MS) {
             summary.addWarnings("Instances may be missing, because the leader was elected less than "
                     + ReportStore.INTERVAL_MS / 1_000 + " s ago. Retry after that time.");
@@ -123,6 +140,12 @@ public final class LeaderReports {
         return response.setSummary(summary).build();
     }
 
+    /** Returns the command that advances, promotes or aborts one of the running releases, if that is due. */
+    public Optional<Message> nextReleaseStep(StoreView view) {
+        return Optional.ofNullable(currentTerm())
+                .flatMap(leaderTerm -> leaderTerm.releases().nextStep(view));
+    }
+
     private List<String> otherRegions() {
         try (StoreSnapshot view = replica.snapshot()) {
             Replication replication = REPLICATION.get(view, REPLICATION.ref());
@@ -136,26 +159,18 @@ public final class LeaderReports {
         }
     }
 
-    private static int count(ReportStore.DocumentReports documentReports, long revision, ConfigInstanceState state) {
+    private static int count(
+            ReportStore.DocumentReports documentReports, ReportedVersions versions, ConfigInstanceState state) {
         return (int) documentReports.reports().stream()
-                .filter(report -> stateOf(report, revision) == state)
+                .filter(report -> versions.stateOf(report) == state)
                 .count();
     }
 
-    private static ConfigInstanceState stateOf(StoredReport report, long revision) {
-        if (report.rejected().getRevision() == revision) {
-            return ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED;
-        }
-        return report.applied().getRevision() == revision
-                ? ConfigInstanceState.CONFIG_INSTANCE_STATE_APPLIED
-                : ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED;
-    }
-
-    private static Row rowOf(StoredReport report, long revision) {
+    private static Row rowOf(StoredReport report, ReportedVersions versions) {
         ConfigInstance.Builder instance = ConfigInstance.newBuilder()
                 .setInstance(report.key().instance())
                 .setPrincipal(report.key().principal())
-                .setState(stateOf(report, revision))
+                .setState(versions.stateOf(report))
                 .setReasonBytes(report.reason())
                 .setSince(Times.timestamp(report.sinceMs()));
         if (report.applied().getRevision() > 0) {
@@ -188,7 +203,8 @@ public final class LeaderReports {
             if (!isLeader) {
                 term = null;
             } else if (term == null || term.number() < number) {
-                term = new LeaderTerm(number, clock.millis(), new ReportStore(BYTES_MAX, LeaderReports::monotonicMs));
+                ReportStore store = new ReportStore(BYTES_MAX, LeaderReports::monotonicMs);
+                term = new LeaderTerm(number, clock.millis(), store, new Releases(store, LeaderReports::monotonicMs));
             }
             return term;
         }

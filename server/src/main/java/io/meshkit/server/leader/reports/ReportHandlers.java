@@ -1,10 +1,14 @@
 package io.meshkit.server.leader.reports;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
+import static io.meshkit.domain.config.ConfigPurgeKind.CONFIG_PURGE;
 
 import io.meshkit.api.ConfigReportLimits;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
+import io.meshkit.domain.config.ConfigKind;
+import io.meshkit.domain.config.ConfigPurgeKind;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
@@ -27,14 +31,16 @@ import io.meshkit.server.security.admission.Permit;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigInstance;
+import io.meshkit.v1.ConfigPurge;
+import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReport;
-import io.meshkit.v1.ConfigVersionId;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetConfigStatusRequest;
 import io.meshkit.v1.GetConfigStatusResponse;
 import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.ReportConfigRequest;
 import io.meshkit.v1.ReportConfigResponse;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,16 +109,13 @@ public record ReportHandlers(
                         "limit",
                         "limit is out of range: " + limit,
                         "Use 1 to " + LIMIT_MAX + ", and a search to find other instances."));
-        ConfigVersionId currentVersion = reads.readAtLevel(
-                ReadOptions.getDefaultInstance(),
-                deadline,
-                (view, info) -> currentVersion(view, principal, request.getName()));
+        Stored stored = reads.readAtLevel(
+                ReadOptions.getDefaultInstance(), deadline, (view, info) -> read(view, principal, request.getName()));
         // Admission control limits concurrent reads. Release this call's slot, because it only waits for the leader
         // from here on.
         Permit.releaseReadTurn();
-        ReadReportsRequest readRequest = ReadReportsRequest.newBuilder()
+        ReadReportsRequest readRequest = stored.request().toBuilder()
                 .setRequest(request.toBuilder().setLimit(limit == 0 ? LIMIT_DEFAULT : limit))
-                .setCurrent(currentVersion)
                 .build();
         ReadReportsResponse reports = retry.run(
                 deadline,
@@ -126,18 +129,21 @@ public record ReportHandlers(
         Grants grants = access.grants(principal.caller());
         return reports.getSummary().toBuilder()
                 .addAllInstances(reports.getRowsList().stream()
-                        .map(row -> redact(row, grants))
+                        .map(row -> redact(row, grants, stored.purge()))
                         .toList())
                 .build();
     }
 
+    /** What the store says about a document: the versions that the leader needs, and those that were purged. */
+    private record Stored(ReadReportsRequest request, ConfigPurge purge) {}
+
     /**
-     * Returns the document's version.
+     * Reads the document's versions.
      *
      * @throws RegistryException if it does not exist, or the caller may not read it
      */
-    private ConfigVersionId currentVersion(StoreView view, Principal principal, String name) {
-        ConfigDocument document = CONFIG.get(view, CONFIG.ref(name));
+    private Stored read(StoreView view, Principal principal, String name) {
+        ConfigDocument document = ConfigKind.find(view, name);
         ErrorDetail refusal = access.grants(view, principal.caller())
                 .checkAccess(
                         GET_CONFIG_RULE,
@@ -148,10 +154,13 @@ public record ReportHandlers(
         if (document == null) {
             throw new RegistryException(Errors.notFound(CONFIG.name(), name));
         }
-        return ConfigVersionId.newBuilder()
-                .setRevision(document.getMeta().getModRevision())
-                .setVersion(document.getMeta().getVersion())
-                .build();
+        ReadReportsRequest.Builder request =
+                ReadReportsRequest.newBuilder().setCurrent(ReportedVersions.idOf(document.getMeta()));
+        ConfigRelease release = EncodedDocuments.releaseOf(document);
+        return new Stored(
+                (release.hasCurrent() ? request.setRelease(release) : request).build(),
+                Objects.requireNonNullElse(
+                        CONFIG_PURGE.get(view, CONFIG_PURGE.ref(name)), ConfigPurge.getDefaultInstance()));
     }
 
     private void throwIfDenied(Principal principal, @Nullable ErrorDetail refusal) {
@@ -162,10 +171,14 @@ public record ReportHandlers(
 
     /**
      * Removes an instance's reason for rejecting the document, unless the caller may read all other documents that the
-     * instance uses. The reason might quote their content.
+     * instance uses. The reason might quote their content, or that of a purged version.
      */
-    private ConfigInstance redact(ReadReportsResponse.Row row, Grants grants) {
-        return row.getOtherDocumentsList().stream().allMatch(name -> isAllowed(grants, GET_CONFIG_RULE, name))
+    private ConfigInstance redact(ReadReportsResponse.Row row, Grants grants, ConfigPurge purge) {
+        boolean isPurged = row.getInstance().hasRejected()
+                && ConfigPurgeKind.covers(purge, row.getInstance().getRejected().getRevision());
+        return !isPurged
+                        && row.getOtherDocumentsList().stream()
+                                .allMatch(name -> isAllowed(grants, GET_CONFIG_RULE, name))
                 ? row.getInstance()
                 : row.getInstance().toBuilder()
                         .clearReason()
@@ -201,7 +214,8 @@ public record ReportHandlers(
                             countCodePoints(report.getReason()),
                             fieldPrefix + "reason",
                             "characters")
-                    .duration(fieldPrefix + "age", report.getAge());
+                    .duration(fieldPrefix + "age", report.getAge())
+                    .labels(fieldPrefix + "labels", report.getLabelsMap());
         }
         throwIfInvalid(check);
     }

@@ -11,8 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft leader's in-memory store of config reports, in which application instances periodically state which version
@@ -25,6 +27,11 @@ import java.util.function.LongSupplier;
 final class ReportStore {
     static final long INTERVAL_MS = 30_000;
     static final long TTL_MS = 3 * INTERVAL_MS;
+
+    /** During a release, instances report more often, so that a failure is noticed soon: about 100 per second in all. */
+    private static final long RELEASE_INTERVAL_MS_MIN = 5_000;
+
+    private static final long RELEASE_INTERVAL_MS_PER_REPORT = 10;
 
     private static final long SWEEP_MS = 5_000;
 
@@ -52,6 +59,7 @@ final class ReportStore {
      * @param otherDocuments the names of the instance's other config documents, whose content the reason might quote
      * @param sinceMs when the instance entered this state, in Unix ms
      * @param receivedMs when the report arrived, on the store's monotonic clock
+     * @param participant null unless the instance accepts candidates
      */
     record StoredReport(
             Key key,
@@ -60,9 +68,11 @@ final class ReportStore {
             ByteString reason,
             List<String> otherDocuments,
             long sinceMs,
-            long receivedMs) {
+            long receivedMs,
+            @Nullable Participant participant) {
         StoredReport withoutReason() {
-            return new StoredReport(key, applied, rejected, ByteString.EMPTY, List.of(), sinceMs, receivedMs);
+            return new StoredReport(
+                    key, applied, rejected, ByteString.EMPTY, List.of(), sinceMs, receivedMs, participant);
         }
 
         long bytes() {
@@ -71,8 +81,26 @@ final class ReportStore {
                     + key.principal().length()
                     + 2L * key.instance().length()
                     + reason.size()
+                    + (participant == null ? 0 : participant.bytes())
                     + otherDocuments.stream()
                             .mapToLong(name -> NAME_OVERHEAD_BYTES + name.length())
+                            .sum();
+        }
+    }
+
+    /**
+     * What a release needs to know about an instance.
+     *
+     * @param ageMs how long the instance had been in its state when it reported
+     * @param intervalMs when it was asked to report again
+     */
+    record Participant(Map<String, String> labels, long ageMs, long intervalMs) {
+        long bytes() {
+            return NAME_OVERHEAD_BYTES
+                    + labels.entrySet().stream()
+                            .mapToLong(label -> 2 * NAME_OVERHEAD_BYTES
+                                    + label.getKey().length()
+                                    + 2L * label.getValue().length())
                             .sum();
         }
     }
@@ -88,8 +116,9 @@ final class ReportStore {
      * The result of {@code put}.
      *
      * @param storedCount the number of reports that are now stored for the principal
+     * @param intervalMs when the client should report again
      */
-    record Outcome(int dropped, int storedCount) {}
+    record Outcome(int dropped, int storedCount, long intervalMs) {}
 
     private static final class PrincipalUsage {
         long bytes;
@@ -104,6 +133,7 @@ final class ReportStore {
     private final Map<String, PrincipalUsage> usageByPrincipal = new HashMap<>();
     private long bytes;
     private long lastSweepMs;
+    private Set<String> documentsWithRelease = Set.of();
 
     /**
      * When the last dropped report would have expired, by the hash of its document's name. The size is fixed because
@@ -128,6 +158,11 @@ final class ReportStore {
         long now = sweep();
         PrincipalUsage usage = usageByPrincipal.computeIfAbsent(principal, unused -> new PrincipalUsage());
         int dropped = 0;
+        long intervalMs = incomingReports.stream()
+                        .anyMatch(report ->
+                                report.getAcceptsCandidates() && documentsWithRelease.contains(report.getName()))
+                ? Math.clamp(RELEASE_INTERVAL_MS_PER_REPORT * reports.size(), RELEASE_INTERVAL_MS_MIN, INTERVAL_MS)
+                : INTERVAL_MS;
         for (ConfigReport report : incomingReports) {
             Key key = new Key(report.getName(), principal, report.getInstance(), report.getReporterId());
             StoredReport oldReport = reports.remove(key);
@@ -145,7 +180,10 @@ final class ReportStore {
                     report.getReasonBytes(),
                     otherDocuments(report, incomingReports),
                     Math.max(0, unixMs - Times.ms(report.getAge())),
-                    now);
+                    now,
+                    report.getAcceptsCandidates()
+                            ? new Participant(Map.copyOf(report.getLabelsMap()), Times.ms(report.getAge()), intervalMs)
+                            : null);
             if (!add(usage, newReport, freedBytes) && !add(usage, newReport.withoutReason(), freedBytes)) {
                 incompleteUntilMs[dropSlot(key.document())] = now + TTL_MS;
                 dropped++;
@@ -154,7 +192,11 @@ final class ReportStore {
         if (usage.reportCount == 0) {
             usageByPrincipal.remove(principal);
         }
-        return new Outcome(dropped, usage.reportCount);
+        return new Outcome(dropped, usage.reportCount, intervalMs);
+    }
+
+    synchronized void setDocumentsWithRelease(Set<String> names) {
+        documentsWithRelease = names;
     }
 
     /** Returns the document's unexpired reports, sorted by principal and instance. */

@@ -38,6 +38,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * quorum (feature level, signing key, and the first access records), and applies the file with which an operator
  * regains admin access. It also sets the limit on peers, compacts the journal (the change history), builds the shard
  * label index, adjusts stored deadlines after an administrator has set the registry's clock back, and removes expired
- * approvals, long-departed peers and unused records.
+ * approvals, long-departed peers and unused records. It proposes the steps of releases and purges of config documents too.
  *
  * <p>It proposes at most one command at a time, so that it never crowds out clients' mutations.
  */
@@ -75,6 +76,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     private final Supplier<StorageLimits> storageLimits;
     private final SeedAccessRequest seed;
     private final RestoreFile accessRestoreFile;
+    private final Function<StoreView, @Nullable Message> configTasks;
     private final LongSupplier intervalMs;
     private final CheckedClock clock;
     private final String version;
@@ -90,6 +92,7 @@ public final class LeaderUpkeep implements AutoCloseable {
      * @param peersMax the setting {@code limits.peers-max}
      * @param seed the first access records of a new quorum; ignored if it has no role bindings
      * @param accessRestoreFile the file with which an operator regains admin access
+     * @param configTasks returns the next step of a release or a purge of a config document, or null
      * @param intervalMs the time between two checks, > 0
      * @param version this node's software version
      */
@@ -102,6 +105,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             Supplier<StorageLimits> storageLimits,
             SeedAccessRequest seed,
             RestoreFile accessRestoreFile,
+            Function<StoreView, @Nullable Message> configTasks,
             LongSupplier intervalMs,
             CheckedClock clock,
             String version) {
@@ -113,6 +117,7 @@ public final class LeaderUpkeep implements AutoCloseable {
         this.storageLimits = storageLimits;
         this.seed = seed;
         this.accessRestoreFile = accessRestoreFile;
+        this.configTasks = configTasks;
         this.intervalMs = intervalMs;
         this.clock = clock;
         this.version = version;
@@ -220,6 +225,10 @@ public final class LeaderUpkeep implements AutoCloseable {
             Optional<SeedAccessRequest> restoreRequest = accessRestoreFile.read();
             if (restoreRequest.isPresent()) {
                 return restoreRequest.get();
+            }
+            Message configStep = StateMeta.checkNotRestoring(view).isEmpty() ? configTasks.apply(view) : null;
+            if (configStep != null) {
+                return configStep;
             }
             if (DeadlineCorrector.needsStep(view)) {
                 return MoveDeadlinesRequest.getDefaultInstance();

@@ -152,6 +152,7 @@ public final class DiskGate {
                     DELETE_CLUSTER,
                     DELETE_SHARD,
                     DELETE_CONFIG,
+                    ABORT_CONFIG_RELEASE,
                     DELETE_SERVICE,
                     STOP_EXPERIMENT,
                     END_EXPERIMENT,

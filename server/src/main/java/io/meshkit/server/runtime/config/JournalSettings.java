@@ -47,7 +47,8 @@ public final class JournalSettings {
             .reloadable();
     public static final Setting<Long> CHECK_INTERVAL_MS = ALL.number(
                     "journal.check-interval-ms", "ms", 1_000, 10, 3_600_000)
-            .means("How often the leader checks whether the journal needs compaction.")
+            .means(
+                    "How often the leader checks whether the journal needs compaction, or a release of a config document its next step.")
             .reloadable();
 
     private JournalSettings() {}

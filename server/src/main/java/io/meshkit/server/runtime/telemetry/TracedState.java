@@ -37,6 +37,11 @@ record TracedState(StateFunction state, LogSpans logSpans) implements StateFunct
     }
 
     @Override
+    public long erasures(StoreView view) {
+        return state.erasures(view);
+    }
+
+    @Override
     public int featureLevel(StoreView view) {
         return state.featureLevel(view);
     }

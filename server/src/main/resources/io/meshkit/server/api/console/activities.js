@@ -34,11 +34,11 @@ const OBJECTS = {config: 'config documents', leadership: 'locks', leaderships: '
 
 /** The changes and reads that people look for in the audit history, or check someone's access for. */
 export const CHANGES = [
-  'ApproveMutation', 'ApproveRebalancePlan', 'AssignShard', 'Campaign', 'CancelRebalancePlan', 'ClaimShards', 'CordonPeer', 'CreateCluster',
+  'AbortConfigRelease', 'ApproveMutation', 'ApproveRebalancePlan', 'AssignShard', 'Campaign', 'CancelRebalancePlan', 'ClaimShards', 'CordonPeer', 'CreateCluster',
   'CreateRebalancePlan', 'DeleteCluster', 'DeleteConfig', 'DeleteRole', 'DeleteService', 'DeleteShard', 'DemoteCluster', 'DeregisterPeer', 'DrainPeer',
-  'FenceWrites', 'GrantAccess', 'IssueJoinToken', 'IssueToken', 'Join', 'LabelPeer', 'LeavePeer', 'PatchConfig', 'PromoteCluster', 'PromoteRegion',
-  'PutActionPolicy', 'PutConfig', 'PutQuota', 'PutRebalancePolicy', 'PutRole', 'PutService', 'QuarantinePeer', 'RegisterPeer', 'RegisterWorker',
-  'RejectMutation', 'ReleaseShards', 'Resign', 'ResumePeer', 'RevokeAccess', 'RevokeCertificates', 'RevokeToken', 'Transact', 'UncordonPeer',
+  'FenceWrites', 'GrantAccess', 'IssueJoinToken', 'IssueToken', 'Join', 'LabelPeer', 'LeavePeer', 'PatchConfig', 'PromoteCluster', 'PromoteConfig', 'PromoteRegion',
+  'PurgeConfig', 'PutActionPolicy', 'PutConfig', 'PutQuota', 'PutRebalancePolicy', 'PutRole', 'PutService', 'QuarantinePeer', 'RegisterPeer', 'RegisterWorker',
+  'RejectMutation', 'ReleaseConfig', 'ReleaseShards', 'Resign', 'ResumePeer', 'RevokeAccess', 'RevokeCertificates', 'RevokeToken', 'Transact', 'UncordonPeer',
   'UnfenceWrites', 'UnquarantinePeer', 'UpdateCluster', 'UpdatePeer', 'UpsertShard',
 ];
 export const READS = ['GetCluster', 'GetConfig', 'GetLeadership', 'GetPeer', 'GetShard', 'ListAudit', 'ResolveService'];

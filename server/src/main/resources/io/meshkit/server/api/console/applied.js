@@ -4,8 +4,8 @@ import {html} from './lit-html.js';
 import {ago, clock, count, plural, who} from './format.js';
 import {sign} from './signs.js';
 
-const SIGNS = {rejected: 'left', outdated: 'suspect', applied: 'alive'};
-const HIDDEN = 'The reason is hidden, because the instance also uses documents that you may not read.';
+const SIGNS = {rejected: 'left', outdated: 'suspect', candidate: 'alive', applied: 'alive'};
+const HIDDEN = 'The reason is hidden, because it may quote a purged version, or documents that you may not read.';
 
 const row = each => html`
   <li>
@@ -24,8 +24,8 @@ export function appliedVersions(answer) {
   if (!status) {
     return html`<p class="soft reports">${answer.problem ? `The instances cannot be shown: ${answer.problem.message}` : '…'}</p>`;
   }
-  const {applied, rejected, outdated, omitted} = status;
-  const all = applied + rejected + outdated;
+  const {applied, rejected, outdated, omitted, candidate = 0} = status;
+  const all = applied + rejected + outdated + candidate;
   const notes = [answer.problem ? `This may be out of date: ${answer.problem.message}` : '', ...status.warnings].join(' ').trim();
   if (all === 0) {
     return html`<p class="soft reports">No running instance has reported on this document. ${notes}</p>`;
@@ -34,7 +34,8 @@ export function appliedVersions(answer) {
     <details class="reports">
       <summary>
         ${count(applied)} of ${plural(all, 'instance has', 'instances have')} version ${count(status.current.version)}.
-        ${rejected ? html`<b class="bad">${count(rejected)} rejected it.</b>` : ''} <span class="soft">${notes}</span>
+        ${candidate ? `${plural(candidate, 'has', 'have')} the candidate.` : ''}
+        ${rejected ? html`<b class="bad">${count(rejected)} rejected ${status.release?.state === 'running' ? 'a version' : 'it'}.</b>` : ''} <span class="soft">${notes}</span>
       </summary>
       <ul class="plain" aria-label="Instances">${status.instances.map(row)}</ul>
       ${omitted ? html`<p class="soft">${count(omitted)} more not shown. To find an instance, run <code>omnirelay mesh config status ${status.name} --search TEXT</code>.</p>` : ''}

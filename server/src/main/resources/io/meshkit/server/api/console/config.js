@@ -10,12 +10,12 @@ import {rows} from './rows.js';
 import {link, place, replace} from './shell.js';
 
 /** The content may be large, so only that of the open document is kept. */
-export const keep = config => ({name: config.name, meta: config.meta, format: formatOf(config)});
+export const keep = config => ({name: config.name, meta: config.meta, release: config.release, format: formatOf(config)});
 
 let live = null;
 
 const columns = [
-  {title: 'Document', cell: each => html`<a href=${link('config', {name: each.name})}>${each.name}</a>`},
+  {title: 'Document', cell: each => html`<a href=${link('config', {name: each.name})}>${each.name}</a>${each.release?.state === 'running' ? html` <span class="tag">being released</span>` : ''}`},
   {title: 'Format', cell: each => each.format},
   {title: 'Version', class: 'wide', cell: each => count(each.meta.version)},
   {title: 'Labels', class: 'wide', cell: each => Object.entries(each.meta.labels).map(pair => pair.join('=')).join(', ')},

@@ -17,6 +17,9 @@ const VALIDATION_DELAY_MS = 200;
 export const formatOf = config => config.text?.format ?? 'structured';
 
 const textOf = config => (config.text ? config.text.content : `${JSON.stringify(config.document ?? {}, null, 2)}\n`);
+const isReleasing = config => config?.release?.state === 'running';
+/** A release changes the record's revision, but not that of its current version. */
+const currentRevision = config => (config?.release?.current ?? config?.meta)?.modRevision;
 const pathOf = name => `meshkit/config/${encodeURIComponent(name)}`;
 const hasHistory = name => canOn('ListConfigHistory', 'config', name) && mightOn('GetConfigVersion', 'config', name);
 
@@ -185,27 +188,54 @@ function editing(key, current) {
     <div id="editor"></div>`;
 }
 
+/** While a release runs, the registry refuses other changes, so the page shows the candidate instead of the editor. */
+function releasing(current) {
+  const {name, release: {candidate, percentage, plan, reason}} = current;
+  const changes = () => textDiff(textOf(current), textOf({text: current.candidateText, document: current.candidateDocument}));
+  const ending = (verb, action) => ({verb, on: {name}, method: 'POST', path: `${pathOf(name)}:${action}`, after: answer => saved(name, answer)});
+  return html`
+    <h2>Version ${count(candidate.version)} is being released</h2>
+    <p role="status">It goes to ${percentage ? `${percentage} % of the instances` : 'the chosen instances'}.
+      ${plan.percentages.length ? `The steps are ${plan.percentages.join(', ')} %.` : ''} ${status.value?.releaseProgress}</p>
+    <p class="soft">Started ${ago(candidate.updatedAt)} by ${who(candidate.updatedBy)}. <bdi>${reason}</bdi></p>
+    <div class="actions">
+      ${button({...ending('PromoteConfig', 'promote'), label: 'Promote', title: `Promote version ${candidate.version} of ${name}`, preview: changes,
+        body: {revision: candidate.modRevision}, command: ['mesh', 'config', 'promote', name, '--revision', String(candidate.modRevision)]})}
+      ${button({...ending('AbortConfigRelease', 'abort'), label: 'Abort', title: `Abort the release of ${name}`, body: {},
+        preview: () => html`<p>All instances return to version ${count(current.meta.version)}.</p>`, command: ['mesh', 'config', 'abort', name]})}
+    </div>
+    <h3>What the candidate changes</h3>
+    ${changes()}`;
+}
+
+const aborted = release => (release?.state === 'aborted'
+  ? html`<p class="problem">The release of version ${count(release.candidate.version)} was aborted${release.outcome ? ': ' : ''}<bdi>${release.outcome}</bdi>.</p>` : '');
+
 function earlier(current) {
   const old = version.look()?.config;
   if (!old) {
     return html`<p class=${version.problem ? 'problem' : 'soft'}>${version.problem?.message ?? '…'}</p>`;
   }
-  const isCurrent = old.meta.modRevision === current?.meta.modRevision;
+  const isCurrent = old.meta.modRevision === currentRevision(current);
   return html`
     <h2>Version ${count(old.meta.version)}, saved ${clock(old.meta.updatedAt)} by ${who(old.meta.updatedBy)}</h2>
-    <div class="actions">${isCurrent ? '' : button(rollback(old, current))}<a href=${linkWith({revision: ''})}>Back to the current version</a></div>
+    <div class="actions">${isCurrent || isReleasing(current) ? '' : button(rollback(old, current))}<a href=${linkWith({revision: ''})}>Back to the current version</a></div>
     ${isCurrent ? '' : html`<h3>What a rollback would change</h3>${textDiff(current ? textOf(current) : '', textOf(old))}`}
     <h3>Content</h3>
     <pre>${textOf(old)}</pre>`;
 }
 
-const versions = revision => html`
+const RELEASE_STATES = {running: 'candidate', promoted: 'promoted', aborted: 'aborted'};
+
+const versions = (revision, current) => html`
   <aside class="side" aria-labelledby="versions">
     <h2 id="versions">History</h2>
     ${history.problem ? html`<p class="soft">${history.problem.message}</p>` : ''}
-    <ul class="plain history">${(history.look()?.versions ?? []).map((each, i) => html`
-      <li>${each.deleted ? 'Deleted' : html`
-        <a href=${linkWith({revision: i ? each.revision : ''})} aria-current=${(revision ? String(each.revision) === revision : i === 0) ? 'true' : 'false'}>Version ${count(each.version)}</a>`}
+    <ul class="plain history">${(history.look()?.versions ?? []).map(each => html`
+      <li>${each.deleted ? 'Deleted' : each.purged ? html`Version ${count(each.version)} <span class="tag">purged</span>` : html`
+        <a href=${linkWith({revision: each.revision === currentRevision(current) ? '' : each.revision})}
+          aria-current=${String(each.revision) === (revision || String(currentRevision(current))) ? 'true' : 'false'}>Version ${count(each.version)}</a>`}
+        ${RELEASE_STATES[each.releaseState] ? html`<span class="tag">${RELEASE_STATES[each.releaseState]}</span>` : ''}
         <span class="soft" title=${clock(each.updatedAt)}>${who(each.updatedBy)}, ${ago(each.updatedAt)}</span>
         ${each.reason ? html`<br>${each.reason}` : ''}${each.changeTicket ? html` <span class="tag">${each.changeTicket}</span>` : ''}</li>`)}</ul>
   </aside>`;
@@ -222,6 +252,8 @@ export function documentPage({name = '', revision = ''}) {
   let content = '';
   if (name && revision && hasHistory(name) && (current || isMissing)) {
     content = earlier(current);
+  } else if (isReleasing(current)) {
+    content = releasing(current);
   } else if (!name || current || (isMissing && drafts.has(name) && isEdited(drafts.get(name)))) {
     content = editing(name, current);
   } else if (isMissing) {
@@ -230,8 +262,9 @@ export function documentPage({name = '', revision = ''}) {
   return html`
     <h1 class="long">${parent} / ${name || 'New document'} ${current ? html`<span class="tag">${formatOf(current)}</span>` : ''}</h1>
     ${latest.problem && !isMissing ? html`<p class="problem" role="alert">${latest.problem.message}</p>` : ''}
+    ${aborted(current?.release)}
     ${current ? appliedVersions(status) : ''}
-    <div class="split document"><div class="main">${content}</div>${name && hasHistory(name) ? versions(revision) : ''}</div>`;
+    <div class="split document"><div class="main">${content}</div>${name && hasHistory(name) ? versions(revision, current) : ''}</div>`;
 }
 
 /** The editor owns its part of the page, so it is updated after the templates are drawn. */

@@ -3,7 +3,7 @@
 import {activities, wordsOfVerb} from './activities.js';
 import {count, plural, who} from './format.js';
 
-const NOUNS = {config: 'config document', leadership: 'lock', binding: 'role binding', approval: 'approval request', namespace_quota: 'quota'};
+const NOUNS = {config: 'config document', config_purge: 'config document', leadership: 'lock', binding: 'role binding', approval: 'approval request', namespace_quota: 'quota'};
 
 export const nounOf = kind => NOUNS[kind] ?? kind.replaceAll('_', ' ');
 
@@ -53,6 +53,12 @@ const PHRASES = {
   AssignShard: ({name, after}) => `assigned ${name}${after?.ownerNodeId ? ` to ${after.ownerNodeId}` : ''}`,
   BalanceShards: ({name, kind}) => kind === 'shard' && `rebalanced ${name}`,
   Campaign: ({name, before, after}) => (after?.leaderId && after.leaderId !== before?.leaderId ? `acquired ${name} for ${after.leaderId}` : `asked for ${name}`),
+  ReleaseConfig: ({name}) => `planned a release of ${name}`,
+  AdvanceConfigRelease: ({name}) => `began a step in the release of ${name}`,
+  PromoteConfig: ({name}) => `promoted the candidate of ${name}`,
+  AbortConfigRelease: ({name}) => `aborted the release of ${name}`,
+  EndConfigRelease: ({name, after}) => `${after?.release?.state ?? 'ended'} the release of ${name}`,
+  PurgeConfig: ({name}) => `purged versions of ${name}`,
   FenceWrites: () => 'fenced writes in all regions',
   UnfenceWrites: () => 'allowed writes again in all regions',
   PromoteRegion: ({after}) => `began a failover${after?.failover ? ` to ${after.failover.to}` : ''}`,
@@ -62,6 +68,7 @@ const PHRASES = {
 
 /** Entries that change no record. */
 const NOTES = {
+  ContinuePurge: 'removed purged content from the audit history',
   NoteReload: 'reloaded the settings of a node',
   RaiseFeatureLevel: 'raised the feature level',
   RecordAuthorities: 'recorded the certificate authorities',

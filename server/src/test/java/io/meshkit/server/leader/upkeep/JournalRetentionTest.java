@@ -160,6 +160,7 @@ class JournalRetentionTest {
                         () -> StorageLimits.DEFAULTS,
                         SeedAccessRequest.getDefaultInstance(),
                         NO_RESTORE,
+                        view -> null,
                         () -> 10,
                         CheckedClock.trusting(new SuppliedClock(() -> 0, System::nanoTime)),
                         "1")

@@ -95,6 +95,7 @@ class LeaderUpkeepTest {
                         () -> StorageLimits.DEFAULTS,
                         SeedAccessRequest.getDefaultInstance(),
                         NO_RESTORE,
+                        view -> null,
                         () -> 5,
                         CheckedClock.trusting(new SuppliedClock(clockMs::get, System::nanoTime)),
                         "1")

@@ -1,0 +1,266 @@
+package io.meshkit.domain.config;
+
+import static io.meshkit.domain.config.ConfigKind.CONFIG;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.ConfigReleases;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.v1.AbortConfigReleaseRequest;
+import io.meshkit.v1.AdvanceConfigReleaseRequest;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigMutationResponse;
+import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigReleasePlan;
+import io.meshkit.v1.ConfigReleaseState;
+import io.meshkit.v1.EndConfigReleaseRequest;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.PromoteConfigRequest;
+import io.meshkit.v1.ReleaseConfigRequest;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the commands that start, advance, promote and abort the gradual release of a config document. The release and
+ * its candidate are part of the document's record, so watches, backups and regions carry them without further code.
+ */
+public final class ReleaseHandlers {
+    private static final int ALL_PERCENT = 100;
+    private static final long WAIT_MS_DEFAULT = 5 * 60_000;
+    private static final long WAIT_MS_MAX = 7 * 24 * 3_600_000L;
+
+    private ReleaseHandlers() {}
+
+    static List<CommandHandler<?>> all() {
+        return List.of(
+                handler(
+                        ReleaseConfigRequest.getDefaultInstance(),
+                        ReleaseConfigRequest::getName,
+                        ReleaseHandlers::check,
+                        ReleaseHandlers::release),
+                handler(
+                        PromoteConfigRequest.getDefaultInstance(),
+                        PromoteConfigRequest::getName,
+                        (request, check) -> check.that(
+                                request.getRevision() > 0, () -> Errors.notPositive("revision", request.getRevision())),
+                        (context, request, record) -> promote(context, request.getRevision(), record)),
+                handler(
+                        AbortConfigReleaseRequest.getDefaultInstance(),
+                        AbortConfigReleaseRequest::getName,
+                        (request, check) -> {},
+                        (context, request, record) -> abort(context, record)),
+                handler(
+                        EndConfigReleaseRequest.getDefaultInstance(),
+                        EndConfigReleaseRequest::getName,
+                        (request, check) -> {},
+                        (context, request, record) -> request.getPromotes()
+                                ? promote(
+                                        context,
+                                        record.getRelease().getCandidate().getModRevision(),
+                                        record)
+                                : abort(context, record)),
+                handler(
+                        AdvanceConfigReleaseRequest.getDefaultInstance(),
+                        AdvanceConfigReleaseRequest::getName,
+                        (request, check) -> {},
+                        ReleaseHandlers::advance));
+    }
+
+    /** Creates a handler whose rule gets the record in parsed form. */
+    private static <Q extends Message> CommandHandler<Q> handler(
+            Q prototype,
+            Function<Q, String> name,
+            BiConsumer<Q, Check> validator,
+            RecordHandler.Rule<Q, ConfigDocument> rule) {
+        return RecordHandler.changing(
+                CONFIG,
+                prototype,
+                ConfigMutationResponse.getDefaultInstance(),
+                request -> CONFIG.ref(name.apply(request)),
+                (request, check) -> validator.accept(request, check.id("name", name.apply(request))),
+                (context, request, record) -> rule.decide(context, request, EncodedDocuments.toParsedForm(record)));
+    }
+
+    /** Returns the error for any other change of a document that has a running release, or null. */
+    public static @Nullable ErrorDetail checkNotReleasing(@Nullable ConfigDocument record) {
+        if (record == null || !ConfigReleases.isRunning(EncodedDocuments.releaseOf(record))) {
+            return null;
+        }
+        String name = record.getName();
+        return Errors.precondition(
+                "version " + ConfigKind.highestVersion(record) + " of config " + name + " is being released",
+                "Wait for the release to end, or end it with 'omnirelay mesh config promote " + name
+                        + "' or 'omnirelay mesh config abort " + name + "'.");
+    }
+
+    private static void check(ReleaseConfigRequest request, Check check) {
+        check.that(
+                !CONFIG.isSystemRecord(request.getName()),
+                "name",
+                "config " + request.getName() + " cannot be released gradually, because the registry's nodes read it",
+                "Change it with PutConfig.");
+        ConfigChecks.checkOneContent(request.hasDocument(), request.hasText(), check);
+        ConfigChecks.checkDocument("document", request.getDocument(), check);
+        ConfigChecks.checkText(request.getText(), check);
+        ConfigReleasePlan plan = request.getPlan();
+        List<Integer> percentages = plan.getPercentagesList();
+        check.texts("plan.instances", plan.getInstancesList())
+                .labels("plan.labels", plan.getLabelsMap())
+                .that(
+                        !ConfigReleases.steps(plan).isEmpty(),
+                        "plan",
+                        "the release would reach no instance",
+                        "Specify instances, labels or percentages.")
+                .that(
+                        percentages.equals(percentages.stream()
+                                .filter(each -> each > 0 && each <= ALL_PERCENT)
+                                .sorted()
+                                .distinct()
+                                .toList()),
+                        "plan.percentages",
+                        "the steps are not ascending percentages from 1 to 100",
+                        "Use steps such as 5, 25 and 100.");
+        if (plan.hasWait()) {
+            check.duration("plan.wait", plan.getWait(), 0, WAIT_MS_MAX);
+        }
+    }
+
+    private static Decision<ConfigDocument> release(
+            CommandContext context, ReleaseConfigRequest request, ConfigDocument record) {
+        if (request.hasText() != record.hasText()) {
+            return Decision.refuse(
+                    Errors.precondition(
+                            "a release cannot change config " + record.getName()
+                                    + " between a text and a structured document",
+                            "Keep its format, or change it for all instances with: omnirelay mesh config put NAME -f FILE --format FORMAT"));
+        }
+        ConfigDocument.Builder withCandidate = request.hasText()
+                ? record.toBuilder().setCandidateText(ConfigKind.withDefaultFormat(request.getText()))
+                : record.toBuilder().setCandidateDocument(request.getDocument());
+        ConfigReleasePlan plan = request.getPlan().hasWait()
+                ? request.getPlan()
+                : request.getPlan().toBuilder()
+                        .setWait(Times.duration(WAIT_MS_DEFAULT))
+                        .build();
+        ErrorDetail running = checkNotReleasing(record);
+        if (running != null) {
+            return withCandidate.build().equals(record) ? replacePlan(record, plan) : Decision.refuse(running);
+        }
+        if (withCandidate.getCandidateText().equals(record.getText())
+                && withCandidate.getCandidateDocument().equals(record.getDocument())) {
+            return Decision.put(record);
+        }
+        ConfigDocument current = ConfigReleases.current(record);
+        ConfigDocument started = withCandidate
+                .setRelease(ConfigRelease.newBuilder()
+                        .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING)
+                        .setPlan(plan)
+                        .setCurrent(current.getMeta())
+                        // The candidate gets the header that a plain write would get.
+                        .setCandidate(context.withNewHeader(CONFIG.refOf(record), record, current)
+                                .getMeta())
+                        .setReason(context.options().getReason())
+                        .setPercentage(ConfigReleases.steps(plan).getFirst()))
+                .build();
+        byte[] row = Bytes.of(started);
+        if (row.length > DomainLimits.CONFIG_ENCODED_BYTES_MAX
+                || EncodedDocuments.countValues(row) > Budget.VALUES_MAX) {
+            return Decision.refuse(Errors.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "config " + record.getName() + " and its candidate are too large for a release",
+                    "Store it as a text document, or split it into several documents."));
+        }
+        return Decision.put(started);
+    }
+
+    private static Decision<ConfigDocument> replacePlan(ConfigDocument record, ConfigReleasePlan plan) {
+        ConfigRelease release = record.getRelease();
+        if (plan.equals(release.getPlan())) {
+            return Decision.put(record);
+        }
+        return ConfigReleases.steps(plan).stream()
+                .filter(step -> step >= release.getPercentage())
+                .findFirst()
+                .map(step -> put(
+                        record,
+                        release.toBuilder().setPlan(plan).setPercentage(step).clearReached()))
+                .orElseGet(() -> Decision.refuse(Errors.precondition(
+                        "the release has reached " + release.getPercentage() + " % of the instances, and cannot shrink",
+                        "Specify a higher percentage, or run: omnirelay mesh config abort " + record.getName())));
+    }
+
+    private static Decision<ConfigDocument> advance(
+            CommandContext context, AdvanceConfigReleaseRequest request, ConfigDocument record) {
+        return ConfigReleases.isRunning(record.getRelease())
+                ? put(
+                        record,
+                        record.getRelease().toBuilder()
+                                .setPercentage(request.getPercentage())
+                                .setThreshold(request.getThreshold())
+                                .setReached(request.getReached()))
+                : notRunning(record);
+    }
+
+    private static Decision<ConfigDocument> promote(CommandContext context, long revision, ConfigDocument record) {
+        ConfigRelease release = record.getRelease();
+        boolean isRequestedCandidate = release.getCandidate().getModRevision() == revision;
+        if (isRequestedCandidate && release.getState() == ConfigReleaseState.CONFIG_RELEASE_STATE_PROMOTED) {
+            return Decision.put(record);
+        }
+        if (!ConfigReleases.isRunning(release)) {
+            return notRunning(record);
+        }
+        if (!isRequestedCandidate) {
+            return Decision.refuse(Errors.precondition(
+                    "the candidate of config " + record.getName() + " has the revision "
+                            + release.getCandidate().getModRevision() + ", not " + revision,
+                    "Review it with: omnirelay mesh config diff " + record.getName()));
+        }
+        return put(
+                ConfigReleases.candidate(record),
+                release.toBuilder()
+                        .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_PROMOTED)
+                        .setCurrent(release.getCandidate())
+                        .setOutcome(context.options().getReason()));
+    }
+
+    private static Decision<ConfigDocument> abort(CommandContext context, ConfigDocument record) {
+        return switch (record.getRelease().getState()) {
+            case CONFIG_RELEASE_STATE_RUNNING ->
+                put(
+                        ConfigReleases.current(record),
+                        record.getRelease().toBuilder()
+                                .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED)
+                                .setOutcome(context.options().getReason()));
+            case CONFIG_RELEASE_STATE_ABORTED -> Decision.put(record);
+            case CONFIG_RELEASE_STATE_PROMOTED ->
+                Decision.refuse(Errors.precondition(
+                        "version " + record.getMeta().getVersion() + " of config " + record.getName()
+                                + " has already been promoted",
+                        "To undo that, run: omnirelay mesh config rollback " + record.getName()));
+            case CONFIG_RELEASE_STATE_UNSPECIFIED, UNRECOGNIZED -> notRunning(record);
+        };
+    }
+
+    private static Decision<ConfigDocument> put(ConfigDocument content, ConfigRelease.Builder release) {
+        return Decision.put(content.toBuilder().setRelease(release).build());
+    }
+
+    private static Decision<ConfigDocument> notRunning(ConfigDocument record) {
+        return Decision.refuse(Errors.precondition(
+                "config " + record.getName() + " has no running release",
+                "To see how the last one ended, run: omnirelay mesh config status " + record.getName()));
+    }
+}
