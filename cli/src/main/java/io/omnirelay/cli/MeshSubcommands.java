@@ -26,8 +26,11 @@ import io.omnirelay.cli.mesh.clusters.ClustersCommand;
 import io.omnirelay.cli.mesh.clusters.ReplicationCommand;
 import io.omnirelay.cli.mesh.config.ConfigCommand;
 import io.omnirelay.cli.mesh.config.ConfigDiffCommand;
+import io.omnirelay.cli.mesh.config.CopyCommand;
 import io.omnirelay.cli.mesh.config.EditCommand;
+import io.omnirelay.cli.mesh.config.PurgeCommand;
 import io.omnirelay.cli.mesh.config.PutCommand;
+import io.omnirelay.cli.mesh.config.ReleaseCommand;
 import io.omnirelay.cli.mesh.config.RollbackCommand;
 import io.omnirelay.cli.mesh.config.SyncCommand;
 import io.omnirelay.cli.mesh.diagnostics.CapacityCommand;
@@ -111,6 +114,9 @@ final class MeshSubcommands {
                     EditCommand.class,
                     ConfigDiffCommand.class,
                     RollbackCommand.class,
+                    ReleaseCommand.class,
+                    CopyCommand.class,
+                    PurgeCommand.class,
                     SyncCommand.class,
                     ConfigImportCommand.class),
             BackupCommand.class,

@@ -31,6 +31,8 @@ class CommandTargetsTest extends GrantedCredentials {
     private static final Map<String, String> MISSING_TARGET = Map.of(
             "quorum scrub", "node-9",
             "quorum members replace", "node-8 node-9 --host 127.0.0.1 --yes",
+            "mesh config copy", "a --from b --revision 1",
+            "mesh config purge", "a --all --reason r --yes",
             "mesh clusters delete", "a --ticket t --yes",
             "mesh clusters demote", "a --reason r --ticket t --yes",
             "mesh clusters promote", "a --reason r --ticket t --yes",
@@ -41,8 +43,8 @@ class CommandTargetsTest extends GrantedCredentials {
             Set.of("--selector", "--batch", "--count", "--spiffe-id", "--all", "PRINCIPAL", "BATCH");
 
     /** These commands store such an argument in the one record that they write. */
-    private static final Pattern STORING =
-            Pattern.compile("mesh (services (create|put|update|restrict)|access (bindings|tokens) (create|update)"
+    private static final Pattern STORING = Pattern.compile(
+            "mesh (config purge|services (create|put|update|restrict)|access (bindings|tokens) (create|update)"
                     + "|bootstrap (issue-token|join|policies (create|put|update)))");
 
     /**

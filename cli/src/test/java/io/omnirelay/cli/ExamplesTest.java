@@ -27,6 +27,7 @@ class ExamplesTest extends GrantedCredentials {
             "doctor", "Its exit code depends on the machine.",
             "console", "It opens a browser or a fixed port, and runs until Ctrl-C.",
             "mesh config sync shop --exec", "It calls systemd, and runs until Ctrl-C.",
+            "mesh config copy", "It needs the revision that a diff has shown, and a second registry.",
             "mesh backup restore backups/ --time", "It needs a backup that is two hours old.");
 
     private static final Pattern PATH = Pattern.compile("\\./.*|[\\w-]+(\\.(yml|yaml|backup)|/)");
@@ -118,7 +119,7 @@ class ExamplesTest extends GrantedCredentials {
         if (parsed.commandSpec().name().equals("watch")) {
             return cli.runInto(new ClosedPipe(), arguments);
         }
-        if (parsed.commandSpec().name().equals("delete") && !parsed.hasMatchedOption("--yes")) {
+        if (List.of("delete", "purge").contains(parsed.commandSpec().name()) && !parsed.hasMatchedOption("--yes")) {
             cli.typing(parsed.matchedPositionals().stream()
                     .map(argument -> argument.originalStringValues().getFirst())
                     .collect(Collectors.joining("/", "", "\n")));

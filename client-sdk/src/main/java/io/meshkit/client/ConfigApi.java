@@ -1,7 +1,9 @@
 package io.meshkit.client;
 
 import io.meshkit.client.internal.threads.Blocking;
+import io.omnirelay.internal.config.InstanceIdentity;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,7 +51,7 @@ public class ConfigApi extends ConfigMethods {
         return LiveConfig.start(client, name, type, Objects.requireNonNull(timeout, "timeout"));
     }
 
-    /** Like {@link #reporter(String)}, with an instance name made of this process's host and process id. */
+    /** Like {@link #reporter(String)}, with the default instance name. */
     public ConfigReporter reporter() {
         return reporter("");
     }
@@ -58,9 +60,16 @@ public class ConfigApi extends ConfigMethods {
      * Returns a reporter with which an application that watches documents itself can report the versions that it uses.
      * {@link #watch} reports automatically.
      *
-     * @param instance the name to show; it is truncated to 128 characters, and a blank one is replaced by the default
+     * @param instance the instance's name, which should stay the same after a restart. A blank one is replaced by the
+     *     variable {@code MESHKIT_INSTANCE}, or else by the host's name and a hash of the directory and command line.
      */
     public ConfigReporter reporter(String instance) {
-        return new ConfigReporter(client.configReports(), instance);
+        return reporter(instance, Map.of());
+    }
+
+    /** Like {@link #reporter(String)}, with labels for releases in addition to those in {@code MESHKIT_INSTANCE_LABELS}. */
+    public ConfigReporter reporter(String instance, Map<String, String> labels) {
+        return new ConfigReporter(
+                client.configReports(), InstanceIdentity.of(instance, labels, InstanceIdentity::processName));
     }
 }

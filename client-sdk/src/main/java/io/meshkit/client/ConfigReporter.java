@@ -5,6 +5,7 @@ import io.meshkit.client.internal.config.ReportSender;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigReport;
 import io.meshkit.v1.ConfigVersionId;
+import io.omnirelay.internal.config.InstanceIdentity;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,25 +22,32 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigReporter implements BackgroundTask, AutoCloseable {
     private final ReportSender sender;
+    private final InstanceIdentity instance;
     private final ConfigReport template;
 
     // Guarded by this.
     private final Map<String, ConfigReport> reports = new HashMap<>();
+    private boolean acceptsCandidates;
     private volatile @Nullable Instant closedAt;
 
-    /** Looks up the host's name once, and only if it is needed. */
-    private static final class ThisProcess {
-        static final String NAME =
-                PeerRegistrations.hostName() + "-" + ProcessHandle.current().pid();
-    }
-
-    ConfigReporter(ReportSender sender, String instance) {
+    ConfigReporter(ReportSender sender, InstanceIdentity instance) {
         this.sender = sender;
+        this.instance = instance;
         this.template = ConfigReport.newBuilder()
-                .setInstance(truncate(
-                        instance.isBlank() ? ThisProcess.NAME : instance, ConfigReportLimits.INSTANCE_CHARS_MAX))
+                .setInstance(instance.name())
+                .putAllLabels(instance.labels())
                 .setReporterId(ThreadLocalRandom.current().nextLong())
                 .build();
+    }
+
+    /**
+     * Returns the version of a document that this instance should use and report: the candidate of a release that is meant
+     * for it, or else the current version. From the first call on, releases count on this instance, so pass every change
+     * of the document through this method. A step of a release usually leaves the result equal to the one before.
+     */
+    public synchronized ConfigDocument select(ConfigDocument document) {
+        acceptsCandidates = true;
+        return instance.select(document);
     }
 
     /**
@@ -50,6 +58,13 @@ public final class ConfigReporter implements BackgroundTask, AutoCloseable {
         ConfigReport.Builder report = newReport(document.getName());
         if (exists(document)) {
             report.setApplied(versionOf(document));
+            ConfigReport previous = reports.getOrDefault(document.getName(), template);
+            // After an aborted release, the operator still needs to see why its candidate was rejected.
+            if (previous.getApplied().equals(report.getApplied())
+                    && previous.getRejected().getRevision()
+                            > report.getApplied().getRevision()) {
+                report.setRejected(previous.getRejected()).setReason(previous.getReason());
+            }
         }
         update(report.build());
     }
@@ -98,7 +113,7 @@ public final class ConfigReporter implements BackgroundTask, AutoCloseable {
     }
 
     private ConfigReport.Builder newReport(String name) {
-        return template.toBuilder().setName(name);
+        return template.toBuilder().setName(name).setAcceptsCandidates(acceptsCandidates);
     }
 
     private static boolean exists(ConfigDocument document) {

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.internal.Quantities;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A config document that is {@linkplain ConfigValues#bind bound} to a class and kept current by a watch. The last good
  * value stays in place if a new version does not bind, if the document is deleted, or if the registry is unreachable
  * or refuses the credential. Each version that is applied or rejected is {@linkplain ConfigReporter reported} to the
- * registry. Thread-safe.
+ * registry. During a release, the value is the candidate if that is meant for this process. Thread-safe.
  */
 public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
 
@@ -165,9 +166,26 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
     }
 
     private final class Handler implements InformerHandler<ConfigDocument> {
+        private @Nullable ConfigDocument lastVersion;
+
         @Override
-        public void added(String name, ConfigDocument config) {
+        public void added(String name, ConfigDocument record) {
             hasReceivedDocument = true;
+            ConfigDocument config = reporter.select(record);
+            if (config.equals(lastVersion)) {
+                return;
+            }
+            lastVersion = config;
+            ConfigDocument current = ConfigReleases.current(record);
+            apply(config);
+            if (currentValue == null && !config.equals(current)) {
+                // A bad candidate must not keep the application from starting. The second attempt reports it again.
+                apply(current);
+                apply(config);
+            }
+        }
+
+        private void apply(ConfigDocument config) {
             T value;
             try {
                 value = ConfigValues.of(config).bind(type);
@@ -201,6 +219,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
 
         @Override
         public void deleted(String name, ConfigDocument before) {
+            lastVersion = null;
             report(configNotFound(name));
         }
 

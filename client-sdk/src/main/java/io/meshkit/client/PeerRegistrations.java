@@ -5,8 +5,7 @@ import io.meshkit.client.internal.shards.PeerReference;
 import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.omnirelay.internal.config.HostName;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
 final class PeerRegistrations {
     private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
     private static final Duration DEREGISTER_TIMEOUT = Duration.ofSeconds(1);
-    private static final int HOST_CHARS_MAX = 100;
 
     private final MeshKitClient client;
     private final Map<String, ServiceRegistration> activeRegistrations = new HashMap<>();
@@ -149,24 +147,8 @@ final class PeerRegistrations {
             return activeRegistrations.keySet().iterator().next();
         }
         if (generatedId == null) {
-            generatedId = hostName() + "-" + UUID.randomUUID().toString().substring(0, 8);
+            generatedId = HostName.get() + "-" + UUID.randomUUID().toString().substring(0, 8);
         }
         return generatedId;
-    }
-
-    /** Returns the host name, reduced to the characters and length that a peer id allows. */
-    static String hostName() {
-        String name = System.getenv("HOSTNAME");
-        if (name == null || name.isEmpty()) {
-            try {
-                name = InetAddress.getLocalHost().getHostName();
-            } catch (UnknownHostException e) {
-                name = "worker";
-            }
-        }
-        String sanitizedName = name.replaceAll("[^A-Za-z0-9._-]", "-").replaceAll("^[^A-Za-z0-9]+", "");
-        return sanitizedName.isEmpty()
-                ? "worker"
-                : sanitizedName.substring(0, Math.min(sanitizedName.length(), HOST_CHARS_MAX));
     }
 }

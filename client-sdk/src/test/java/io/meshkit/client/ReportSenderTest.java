@@ -11,8 +11,10 @@ import io.meshkit.v1.ConfigReport;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.ReportConfigRequest;
 import io.meshkit.v1.ReportConfigResponse;
+import io.omnirelay.internal.config.InstanceIdentity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -34,7 +36,7 @@ class ReportSenderTest {
                             (task, nanos) -> timers.add(new Timer(task, TimeUnit.NANOSECONDS.toMillis(nanos))),
                             RetryPolicy.DEFAULT)
                     .start(TaskStatus.Kind.CONFIG_REPORTER, ""));
-    private final ConfigReporter reporter = new ConfigReporter(sender, "x");
+    private final ConfigReporter reporter = new ConfigReporter(sender, new InstanceIdentity("x", Map.of()));
 
     private static ConfigDocument document(String name, long revision) {
         return ConfigDocument.newBuilder()

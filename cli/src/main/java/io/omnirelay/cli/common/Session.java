@@ -76,7 +76,13 @@ public final class Session implements AutoCloseable {
     }
 
     public static Session open(GlobalOptions global, Streams streams, Duration timeoutDefault) {
-        return open(global, streams, timeoutDefault, global.context(), true);
+        return open(global, streams, global.settings(timeoutDefault), global.context(), true);
+    }
+
+    /** Opens a session with a second registry, to which {@code --node} does not apply. */
+    public static Session ofContext(GlobalOptions global, Streams streams, String context) {
+        return open(global, streams, global.settings(TIMEOUT_DEFAULT).withNode(null), context, true)
+                .requiringSupportedQuorum();
     }
 
     /** Opens a session whose calls go to the selected quorum, even if another region is the primary. */
@@ -85,21 +91,20 @@ public final class Session implements AutoCloseable {
     }
 
     public static Session ofOneRegion(GlobalOptions global, Streams streams, Duration timeoutDefault) {
-        return open(global, streams, timeoutDefault, global.context(), false);
+        return open(global, streams, global.settings(timeoutDefault), global.context(), false);
     }
 
     /** Opens a session that is never redirected to another region, with the given client.yaml or directory. */
     public static Session ofOneRegion(GlobalOptions global, Streams streams, Path context) {
-        return open(global, streams, TIMEOUT_DEFAULT, context.toString(), false);
+        return open(global, streams, global.settings(TIMEOUT_DEFAULT), context.toString(), false);
     }
 
     private static Session open(
             GlobalOptions global,
             Streams streams,
-            Duration timeoutDefault,
+            CallSettings settings,
             @Nullable String contextName,
             boolean followsPrimary) {
-        CallSettings settings = global.settings(timeoutDefault);
         ContextResolver resolver = ContextResolver.resolve(contextName, streams);
         ClientContext context = load(resolver.requireReadable());
         requireReadableToken(context);

@@ -27,9 +27,18 @@ public final class AuditChain {
      * @param previous the 32-byte hash of the preceding entry, or {@link #ROOT} for the first
      */
     public static ByteString hash(ByteString previous, AuditEntry entry) {
+        return digest(previous, entry.toBuilder().clearHash().build());
+    }
+
+    /** Computes the hash that the entry named in {@code purgedBy} must record for this one. */
+    public static ByteString hashAfterPurge(ByteString previous, AuditEntry entry) {
+        return digest(previous, entry);
+    }
+
+    private static ByteString digest(ByteString previous, AuditEntry entry) {
         MessageDigest digest = Sha256.newDigest();
         digest.update(previous.toByteArray());
-        digest.update(DeterministicBytes.of(entry.toBuilder().clearHash().build()));
+        digest.update(DeterministicBytes.of(entry));
         return ByteString.copyFrom(digest.digest());
     }
 

@@ -2,10 +2,13 @@ package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
 import java.util.LinkedHashMap;
@@ -68,6 +71,26 @@ public final class RestorePoint {
                     undo(entry);
                 }
             });
+        }
+        overrides.values().stream()
+                .flatMap(Optional::stream)
+                .filter(RegistryRecord::hasConfig)
+                .forEach(record -> requireContent(record.getConfig()));
+    }
+
+    /** Applications would take a version without its content for an empty document. */
+    private void requireContent(ConfigDocument record) {
+        boolean lacksCandidate = ConfigReleases.isRunning(record.getRelease())
+                && !EncodedDocuments.hasContent(ConfigReleases.candidate(record));
+        if (lacksCandidate || !EncodedDocuments.hasContent(record)) {
+            throw RegistryException.precondition(
+                    "revision " + revision + " cannot be restored, because the version that config " + record.getName()
+                            + " had then was purged",
+                    "Choose a revision before "
+                            + (lacksCandidate ? ConfigReleases.candidate(record) : ConfigReleases.current(record))
+                                    .getMeta()
+                                    .getModRevision()
+                            + ", or one at which that version had been replaced.");
         }
     }
 

@@ -1,6 +1,8 @@
 package io.meshkit.spring;
 
+import io.meshkit.v1.ConfigDocument;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataResource;
 
@@ -15,6 +17,9 @@ final class ConfigImport extends ConfigDataResource {
     final ConfigImportProperties settings;
     /** Supplies the document versions during a refresh. Null at startup. */
     final @Nullable RefreshVersions refreshVersions;
+
+    /** Returns the version of a document that the application should use. */
+    final UnaryOperator<ConfigDocument> selector;
 
     private final boolean defaultProfiles;
 
@@ -31,7 +36,8 @@ final class ConfigImport extends ConfigDataResource {
             boolean defaultProfiles,
             MeshKitProperties clientProperties,
             ConfigImportProperties settings,
-            @Nullable RefreshVersions refreshVersions) {
+            @Nullable RefreshVersions refreshVersions,
+            UnaryOperator<ConfigDocument> selector) {
         super(optional);
         this.documents = documents;
         this.optional = optional;
@@ -39,6 +45,7 @@ final class ConfigImport extends ConfigDataResource {
         this.clientProperties = clientProperties;
         this.settings = settings;
         this.refreshVersions = refreshVersions;
+        this.selector = selector;
     }
 
     boolean isRequired(String document) {

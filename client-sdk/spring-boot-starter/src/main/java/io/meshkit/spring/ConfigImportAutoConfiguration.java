@@ -4,7 +4,7 @@ import io.meshkit.client.ConfigReporter;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.spring.internal.config.FilePathBinding;
 import io.meshkit.spring.internal.switches.MeshKitEnabled;
-import io.meshkit.v1.Peer;
+import io.omnirelay.internal.config.InstanceIdentity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -21,6 +21,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration.RefreshProperties;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -39,7 +40,7 @@ import org.springframework.util.ClassUtils;
 @EnableConfigurationProperties(ConfigImportProperties.class)
 class ConfigImportAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigImportAutoConfiguration.class);
-    private static final String SPRING_CLOUD = "org.springframework.cloud.context.refresh.ContextRefresher";
+    static final String SPRING_CLOUD = "org.springframework.cloud.context.refresh.ContextRefresher";
 
     private final ConfigurableApplicationContext context;
     private final ConfigImportProperties settings;
@@ -82,8 +83,9 @@ class ConfigImportAutoConfiguration {
         if (!context.equals(event.getApplicationContext()) || documents.isEmpty()) {
             return;
         }
+        InstanceIdentity instance = PeerDescription.instanceIdentity(Binder.get(context.getEnvironment()));
         context.getBeanProvider(MeshKitClient.class)
-                .ifAvailable(client -> reporter = client.config().reporter(instanceName()));
+                .ifAvailable(client -> reporter = client.config().reporter(instance.name(), instance.labels()));
         documents.forEach(this::onDocumentApplied);
         if (ClassUtils.isPresent(SPRING_CLOUD, context.getClassLoader())) {
             enableRefresh(new ConfigRefresher(context, event.getSpringApplication()));
@@ -91,15 +93,6 @@ class ConfigImportAutoConfiguration {
             LOG.info(
                     "Changes of imported config documents apply at the next start; add spring-cloud-context to refresh them");
         }
-    }
-
-    /** Returns the application's peer id, or an empty string if it does not register. */
-    private String instanceName() {
-        return Optional.ofNullable(
-                        context.getBeanProvider(MeshKitRegistration.class).getIfUnique())
-                .flatMap(MeshKitRegistration::peer)
-                .map(Peer::getId)
-                .orElse("");
     }
 
     private void enableRefresh(ConfigRefresher refresher) {
@@ -118,7 +111,8 @@ class ConfigImportAutoConfiguration {
         };
         context.getEnvironment().getPropertySources().addLast(manualRefreshVersions.asPropertySource());
         if (settings.refresh()) {
-            watcher = new ConfigWatcher(context.getBean(MeshKitClient.class), updates);
+            watcher =
+                    new ConfigWatcher(context.getBean(MeshKitClient.class), Objects.requireNonNull(reporter), updates);
             watchNewDocuments();
         }
     }

@@ -115,7 +115,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
      */
     private Optional<ConfigDocument> read(MeshKitClient client, ConfigImport resource, String name) {
         try {
-            return Optional.of(client.config().get(name));
+            return Optional.of(resource.selector.apply(client.config().get(name)));
         } catch (RegistryException e) {
             if (e.code().retryable()) {
                 throw e;

@@ -1,5 +1,6 @@
 package io.meshkit.spring;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.spring.internal.config.FilePathBinding;
 import io.meshkit.spring.internal.switches.MeshKitEnabled;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.util.ClassUtils;
 
 /**
  * Resolves a {@code meshkit:NAME} entry in {@code spring.config.import} to the registry's config document NAME, plus
@@ -45,7 +47,8 @@ final class ConfigImportResolver implements ConfigDataLocationResolver<ConfigImp
                     false,
                     new Binder(List.of()).bindOrCreate("meshkit", MeshKitProperties.class),
                     ConfigImportProperties.DISABLED,
-                    null));
+                    null,
+                    ConfigReleases::current));
         }
         String name = requestedName.isEmpty()
                 ? binder.bind("spring.application.name", String.class).orElse("")
@@ -63,13 +66,18 @@ final class ConfigImportResolver implements ConfigDataLocationResolver<ConfigImp
                 .map(profile -> name + "-" + profile)
                 .filter(PeerDescription.ID.asMatchPredicate())
                 .forEach(documents::add);
+        ConfigImportProperties settings = bind(context, "meshkit.config", ConfigImportProperties.class);
         return List.of(new ConfigImport(
                 documents,
                 location.isOptional(),
                 profiles.getActive().isEmpty(),
                 TestRegistryOverride.apply(bind(context, "meshkit", MeshKitProperties.class), binder),
-                bind(context, "meshkit.config", ConfigImportProperties.class),
-                binder.bind(RefreshVersions.KEY, RefreshVersions.class).orElse(null)));
+                settings,
+                binder.bind(RefreshVersions.KEY, RefreshVersions.class).orElse(null),
+                // An application that does not follow changes would keep a candidate after it was withdrawn.
+                settings.refresh() && ClassUtils.isPresent(ConfigImportAutoConfiguration.SPRING_CLOUD, null)
+                        ? PeerDescription.instanceIdentity(binder)::select
+                        : ConfigReleases::current));
     }
 
     private static <T> T bind(ConfigDataLocationResolverContext context, String prefix, Class<T> type) {

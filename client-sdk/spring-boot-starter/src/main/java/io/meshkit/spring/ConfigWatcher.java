@@ -1,5 +1,6 @@
 package io.meshkit.spring;
 
+import io.meshkit.client.ConfigReporter;
 import io.meshkit.client.Informer;
 import io.meshkit.client.InformerHandler;
 import io.meshkit.client.MeshKitClient;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the config documents that the application imports from the registry, and passes each new version or deletion
@@ -17,13 +19,15 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ConfigWatcher implements AutoCloseable {
 
     private final MeshKitClient client;
+    private final ConfigReporter reporter;
     private final ConfigUpdates updates;
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final Map<String, Informer<ConfigDocument>> informers = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
 
-    ConfigWatcher(MeshKitClient client, ConfigUpdates updates) {
+    ConfigWatcher(MeshKitClient client, ConfigReporter reporter, ConfigUpdates updates) {
+        this.reporter = reporter;
         this.client = client;
         this.updates = updates;
     }
@@ -64,7 +68,9 @@ final class ConfigWatcher implements AutoCloseable {
 
     private final class Handler implements InformerHandler<ConfigDocument> {
         private final ImportedDocument imported;
-        private boolean present;
+
+        /** Null while the document is missing. */
+        private @Nullable ConfigDocument lastVersion;
 
         Handler(ImportedDocument imported) {
             this.imported = imported;
@@ -72,8 +78,11 @@ final class ConfigWatcher implements AutoCloseable {
 
         @Override
         public void added(String name, ConfigDocument document) {
-            present = true;
-            onChange(ImportedDocument.fromRegistry(document, imported.isRequired()));
+            ConfigDocument version = reporter.select(document);
+            if (!version.equals(lastVersion)) {
+                lastVersion = version;
+                onChange(ImportedDocument.fromRegistry(version, imported.isRequired()));
+            }
         }
 
         @Override
@@ -83,7 +92,7 @@ final class ConfigWatcher implements AutoCloseable {
 
         @Override
         public void deleted(String name, ConfigDocument before) {
-            present = false;
+            lastVersion = null;
             onChange(ImportedDocument.fromRegistry(ImportedDocument.absent(name), imported.isRequired()));
         }
 
@@ -93,7 +102,7 @@ final class ConfigWatcher implements AutoCloseable {
          */
         @Override
         public void synced(long revision) {
-            if (!present) {
+            if (lastVersion == null) {
                 deleted(imported.document().getName(), imported.document());
             }
         }

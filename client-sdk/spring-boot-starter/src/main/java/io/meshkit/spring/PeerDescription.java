@@ -6,6 +6,7 @@ import io.meshkit.spring.internal.discovery.PreferredAddress;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.RecordMeta;
+import io.omnirelay.internal.config.InstanceIdentity;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
@@ -80,7 +82,7 @@ final class PeerDescription {
     Peer buildPeer() {
         Integer port = environment.getProperty("local.server.port", Integer.class);
         Peer.Builder peer = Peer.newBuilder()
-                .setId(settings.id() == null ? defaultId(port) : settings.id())
+                .setId(settings.id() == null ? defaultId(role, port) : settings.id())
                 .setRole(role)
                 .setClusterId(settings.cluster())
                 .setRegion(settings.region())
@@ -95,8 +97,27 @@ final class PeerDescription {
         return peer.build();
     }
 
+    /**
+     * Returns the identity for releases of config documents. It is needed before the web server starts, and must survive a
+     * restart, so it is the peer id only if that is configured or has a configured port.
+     */
+    static InstanceIdentity instanceIdentity(Binder binder) {
+        MeshKitProperties.Registration settings =
+                binder.bindOrCreate("meshkit.registration", MeshKitProperties.Registration.class);
+        String role = StringUtils.hasText(settings.role())
+                ? settings.role()
+                : binder.bind("spring.application.name", String.class).orElse("");
+        int port = binder.bind("server.port", Integer.class).orElse(0);
+        return InstanceIdentity.of(
+                "",
+                settings.labels(),
+                () -> settings.id() != null
+                        ? settings.id()
+                        : port > 0 && !role.isEmpty() ? defaultId(role, port) : InstanceIdentity.processName());
+    }
+
     /** Builds an id that is unique on this machine from the port, or else from the process id. */
-    private String defaultId(@Nullable Integer port) {
+    private static String defaultId(String role, @Nullable Integer port) {
         String suffix = port == null ? "p" + ProcessHandle.current().pid() : port.toString();
         String prefix =
                 (role + "-" + hostName()).replaceAll("[^A-Za-z0-9._-]", "-").replaceFirst("^[._-]+", "");

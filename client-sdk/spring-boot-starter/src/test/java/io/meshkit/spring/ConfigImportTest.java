@@ -8,6 +8,9 @@ import com.google.protobuf.util.Values;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
+import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigReleasePlan;
+import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,14 +22,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.StandardEnvironment;
 
 @ResourceLock("the static state of SpringApplication")
 class ConfigImportTest {
@@ -98,6 +105,35 @@ class ConfigImportTest {
 
     private static ConfigDocument yaml(String content) {
         return text("orders", ConfigFormat.CONFIG_FORMAT_YAML, content);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "meshkit.registration.id=chosen, new",
+        "server.port=8080, old",
+        "meshkit.registration.labels.tier=canary, new",
+        "meshkit.registration.labels.tier=canary meshkit.config.refresh=false, old"
+    })
+    void candidate_isImportedAtTheStart_ifItIsMeantForAnApplicationThatFollowsChanges(
+            String properties, String expected) {
+        node.documents.put(
+                "orders",
+                yaml("orders.name: old").toBuilder()
+                        .setCandidateText(yaml("orders.name: new").getText())
+                        .setRelease(ConfigRelease.newBuilder()
+                                .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING)
+                                .setPlan(ConfigReleasePlan.newBuilder()
+                                        .addInstances("chosen")
+                                        .putLabels("tier", "canary")))
+                        .build());
+        StandardEnvironment environment = new StandardEnvironment();
+        TestPropertyValues.of(properties.split(" "))
+                .and("meshkit.context=" + node.context, IMPORT.substring(2))
+                .applyTo(environment);
+
+        ConfigDataEnvironmentPostProcessor.applyTo(environment);
+
+        assertThat(environment.getProperty("orders.name")).isEqualTo(expected);
     }
 
     @Test

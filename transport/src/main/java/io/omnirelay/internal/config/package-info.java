@@ -1,6 +1,6 @@
 /**
  * Parses config documents as Spring Boot does. The server checks their syntax with it, and the SDK reads their values.
- * This package is not public API.
+ * It also has the identity by which a release selects an instance. This package is not public API.
  */
 @NullMarked
 package io.omnirelay.internal.config;

@@ -46,10 +46,18 @@ final class AuditReport {
                 : "verified " + verification.entries() + " entries, revisions " + verification.from() + "–"
                         + verification.end().revision();
         streams.out()
-                .println(summary
-                        + (verification.firstHashTrusted()
-                                ? "; the oldest entry's hash could not be recomputed and was taken as is"
-                                : ""));
+                .println(
+                        summary
+                                + (verification.firstHashTrusted()
+                                        ? "; the oldest entry's hash could not be recomputed and was taken as is"
+                                        : "")
+                                + (verification.purged() == 0
+                                        ? ""
+                                        : "; content was purged from " + verification.purged() + " of them")
+                                + (verification.purgedUnchecked() == 0
+                                        ? ""
+                                        : "; " + verification.purgedUnchecked()
+                                                + " of those were taken as they are, because a recovery has lost the entry of their purge"));
         streams.out()
                 .println("to continue from here: --after " + verification.end().revision() + "="
                         + verification.end().hex());
@@ -69,6 +77,8 @@ final class AuditReport {
                 .with("toRevision", verification.end().revision())
                 .with("chainHash", verification.end().hex())
                 .with("oldestTaken", verification.firstHashTrusted())
+                .with("purgedEntries", verification.purged())
+                .with("purgedEntriesTaken", verification.purgedUnchecked())
                 .with(
                         "nodes",
                         Inline.onePerLine(verification.nodeHashes(), nodeHash -> toJson(verification, nodeHash)));

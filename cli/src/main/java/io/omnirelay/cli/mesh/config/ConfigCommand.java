@@ -3,9 +3,11 @@ package io.omnirelay.cli.mesh.config;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
+import io.meshkit.v1.AbortConfigReleaseRequest;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.GetConfigResponse;
@@ -13,6 +15,7 @@ import io.meshkit.v1.GetConfigStatusRequest;
 import io.meshkit.v1.GetConfigVersionResponse;
 import io.meshkit.v1.ListConfigHistoryRequest;
 import io.meshkit.v1.PatchConfigRequest;
+import io.meshkit.v1.PromoteConfigRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
@@ -85,6 +88,12 @@ public final class ConfigCommand {
                         .build();
                 mesh.print(value, () -> mesh.streams().out().println(value.getStringValue()));
             }
+            if (ConfigReleases.isRunning(config.getRelease())) {
+                mesh.streams()
+                        .note(
+                                "some instances get the candidate of a running release; see: omnirelay mesh config status "
+                                        + config.getName());
+            }
         }
         return 0;
     }
@@ -131,8 +140,50 @@ public final class ConfigCommand {
                 response -> Tables.CONFIG_VERSIONS.print(response.getVersionsList(), mesh.streams()));
     }
 
+    @Command(description = "Ends a release by making its candidate the current version, for all instances.")
+    int promote(
+            @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Option(
+                            names = "--revision",
+                            paramLabel = "REVISION",
+                            description = "Promote the candidate only if it has this revision.")
+                    @Nullable
+                    Long revision,
+            @Mixin MutationFlags flags) {
+        try (Session session = mesh.session()) {
+            Documents documents = new Documents(mesh, session);
+            PromoteConfigRequest.Builder request =
+                    PromoteConfigRequest.newBuilder().setName(name);
+            if (revision == null) {
+                // Without a release, the registry says so whatever the revision is.
+                ConfigDocument record = documents.readCurrent(name);
+                request.setRevision(
+                        (record.hasRelease() ? record.getRelease().getCandidate() : record.getMeta()).getModRevision());
+            } else {
+                request.setRevision(revision);
+            }
+            documents.printRelease(
+                    session.call(ConfigServiceGrpc.getPromoteConfigMethod(), request.build(), flags.options()));
+        }
+        return 0;
+    }
+
+    @Command(description = "Ends a release by withdrawing its candidate. Its instances return to the current version.")
+    int abort(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin MutationFlags flags) {
+        try (Session session = mesh.session()) {
+            new Documents(mesh, session)
+                    .printRelease(session.call(
+                            ConfigServiceGrpc.getAbortConfigReleaseMethod(),
+                            AbortConfigReleaseRequest.newBuilder().setName(name).build(),
+                            flags.options()));
+        }
+        return 0;
+    }
+
     @IgnoredOptions({"--consistency"})
-    @Command(description = "Shows which version of a document each running instance has applied or rejected.")
+    @Command(
+            description =
+                    "Shows which version of a document each running instance has applied or rejected, and its release.")
     int status(
             @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(

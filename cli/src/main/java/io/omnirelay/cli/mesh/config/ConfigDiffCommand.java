@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
@@ -7,8 +8,10 @@ import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ListConfigHistoryRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
+import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.UnifiedDiff;
 import io.omnirelay.transport.internal.formats.Inline;
@@ -16,8 +19,10 @@ import io.omnirelay.transport.internal.formats.Mapping;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -28,11 +33,13 @@ import picocli.CommandLine.ParentCommand;
  */
 @Command(
         name = "diff",
-        description = "Compares two versions of a document, or a version and a local file, as a unified diff.",
+        description = "Compares two versions of a document, or one with a local file or another document.",
         footer = {
             "",
             "Without a revision it shows the last change, and with one it compares that version with the",
-            "current one. With --file it compares the current or the given version with the file."
+            "current one. With --file it compares the current or the given version with the file.",
+            "With --from or --from-context it shows what copying the other document, or its given version,",
+            "would change. During a release, the last change is the candidate."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:There is no difference.", "1:There are differences.", "2 and more:The comparison failed."})
@@ -58,6 +65,9 @@ public final class ConfigDiffCommand implements Callable<Integer> {
     @Nullable
     String file;
 
+    @Mixin
+    SourceFlags source;
+
     /** One side of the comparison. */
     private record Side(String label, String text) {
         static final Side NONE = new Side("/dev/null", "");
@@ -73,8 +83,14 @@ public final class ConfigDiffCommand implements Callable<Integer> {
             throw RegistryException.invalid(
                     "--file cannot be used with two revisions", "Specify at most one revision with a file.");
         }
+        if (source.isGiven() && (file != null || revisions.size() == 2)) {
+            throw OptionValues.conflict("--from", file == null ? "two revisions" : "--file");
+        }
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
+            if (source.isGiven()) {
+                return compareWithSource(documents);
+            }
             if (file == null && revisions.isEmpty()) {
                 List<ConfigVersion> history = session.call(
                                 ConfigServiceGrpc.getListConfigHistoryMethod(),
@@ -82,8 +98,12 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                                         .setName(name)
                                         .build())
                         .getVersionsList();
-                // The history is newest first, so this compares the previous version with the current one.
-                return printDiff(historySide(documents, history, 1), historySide(documents, history, 0));
+                // The history is newest first. An aborted candidate was never current, so nothing is compared with it.
+                List<ConfigVersion> changes = Stream.concat(
+                                history.stream().limit(1),
+                                history.stream().skip(1).filter(RollbackCommand::wasCurrent))
+                        .toList();
+                return printDiff(historySide(documents, changes, 1), historySide(documents, changes, 0));
             }
             ConfigDocument oldVersion =
                     revisions.isEmpty() ? documents.readCurrent(name) : documents.read(name, revisions.getFirst());
@@ -96,6 +116,35 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                                             : documents.readCurrent(name))
                             : readLocalSide(file, oldVersion));
         }
+    }
+
+    private int compareWithSource(Documents documents) {
+        ConfigDocument other = source.read(config.mesh, name, revisions.isEmpty() ? null : revisions.getFirst());
+        ConfigDocument target;
+        try {
+            target = documents.readCurrent(name);
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            target = null;
+        }
+        int exitCode = printDiff(
+                target == null ? Side.NONE : Side.of(target), new Side(source.label(other), ConfigContent.text(other)));
+        Streams streams = config.mesh.streams();
+        if (target != null && !ConfigContent.formatName(target).equals(ConfigContent.formatName(other))) {
+            streams.note("a copy changes the format from " + ConfigContent.formatName(target) + " to "
+                    + ConfigContent.formatName(other));
+            exitCode = 1;
+        }
+        if (exitCode != 0) {
+            String context = config.mesh.global().context();
+            streams.note("to apply exactly this change, run: omnirelay mesh config copy " + name + source.arguments()
+                    + " --revision " + other.getMeta().getModRevision()
+                    + (target == null ? "" : " --if-match " + target.getMeta().getModRevision())
+                    + (context == null ? "" : " --context " + ShellWord.quote(context)));
+        }
+        return exitCode;
     }
 
     private Side historySide(Documents documents, List<ConfigVersion> history, int index) {

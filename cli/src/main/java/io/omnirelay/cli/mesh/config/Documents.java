@@ -1,22 +1,32 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.config.ReleaseHandlers;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
+import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
 import io.meshkit.v1.GetConfigVersionRequest;
 import io.meshkit.v1.GetConfigVersionResponse;
+import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.PutConfigRequest;
+import io.omnirelay.cli.adapters.ConfigAdapter;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.UnifiedDiff;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +36,14 @@ import org.jspecify.annotations.Nullable;
 record Documents(MeshCommand mesh, Session session) {
     ConfigDocument readCurrent(String name) {
         return getCurrent(name).getConfig();
+    }
+
+    /** Returns the version with this revision. If it is the current one, that needs no right to read the history. */
+    ConfigDocument readReviewed(String name, long revision) {
+        return Optional.ofNullable(findExisting(name))
+                .map(ConfigReleases::current)
+                .filter(current -> current.getMeta().getModRevision() == revision)
+                .orElseGet(() -> read(name, revision));
     }
 
     ConfigDocument read(String name, long revision) {
@@ -66,9 +84,50 @@ record Documents(MeshCommand mesh, Session session) {
         var method = ConfigServiceGrpc.getPutConfigMethod();
         ConfigMutationResponse response = session.call(method, request.build(), flags.options());
         mesh.printMutation(method, response);
+        printPreview(existing, response.getConfig(), flags);
+        return response;
+    }
+
+    /** Starts to release the content gradually, and prints the result. */
+    void release(ConfigDocument content, ConfigReleasePlan plan, MutationFlags flags) {
+        var method = ConfigServiceGrpc.getReleaseConfigMethod();
+        ConfigMutationResponse response =
+                session.call(method, ConfigAdapter.releaseRequest(content, plan), flags.options());
+        ConfigDocument record = response.getConfig();
+        printRelease(response);
+        if (ConfigReleases.isRunning(record.getRelease())) {
+            printPreview(record, ConfigReleases.candidate(record), flags);
+            if (!flags.changesNothing()) {
+                mesh.streams()
+                        .note("the registry carries out the release; follow it with: omnirelay mesh config status "
+                                + record.getName());
+            }
+        }
+    }
+
+    /** Prints the result of a command that changes a release. */
+    void printRelease(ConfigMutationResponse response) {
+        ConfigDocument record = response.getConfig();
+        mesh.print(response, () -> {
+            Streams streams = mesh.streams();
+            if (streams.rows() == Streams.Rows.NAMES) {
+                mesh.printDetails(record);
+                return;
+            }
+            MutationResult result = response.getResult();
+            streams.out().println("config " + record.getName() + ": " + MeshCommand.outcome("changed", result));
+            MeshCommand.printRequirements(result, streams);
+            if (record.hasRelease()
+                    && !result.getDryRun()
+                    && result.getApprovalId().isEmpty()) {
+                streams.out().println(StatusView.describe(record.getRelease()));
+            }
+        });
+    }
+
+    private void printPreview(@Nullable ConfigDocument existing, ConfigDocument newDocument, MutationFlags flags) {
         Streams streams = mesh.streams();
         if (flags.changesNothing() && mesh.global().format() == Format.TABLE && streams.rows() != Streams.Rows.NAMES) {
-            ConfigDocument newDocument = response.getConfig();
             UnifiedDiff.print(
                     UnifiedDiff.diff(
                             existing == null ? "/dev/null" : label(existing),
@@ -77,11 +136,47 @@ record Documents(MeshCommand mesh, Session session) {
                             ConfigContent.text(newDocument)),
                     streams);
         }
-        return response;
+    }
+
+    /** @param option the option that selects a version by its revision, for the error if the number is ambiguous */
+    long revisionOfVersion(String name, long versionNumber, String option) {
+        List<Long> revisions = revisionsOfVersion(name, versionNumber);
+        if (revisions.size() == 1) {
+            return revisions.getFirst();
+        }
+        throw revisions.isEmpty()
+                ? RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "version " + versionNumber + " is not in the retained history of config " + name,
+                        historyHint(name))
+                : RegistryException.invalid(
+                        "config " + name + " was deleted and created again, so it has a version " + versionNumber
+                                + " at each of the revisions " + revisions,
+                        "Choose one with " + option + " REVISION. " + historyHint(name));
+    }
+
+    /** Returns the revisions that have this version number. There can be several, as numbers restart after a deletion. */
+    List<Long> revisionsOfVersion(String name, long versionNumber) {
+        return session.client().config().history(name).stream()
+                .filter(each -> each.getVersion() == versionNumber && !each.getDeleted())
+                .map(ConfigVersion::getRevision)
+                .toList();
+    }
+
+    /** Fails as a write would, before the user has spent time on it. */
+    static void requireNoRelease(@Nullable ConfigDocument record) {
+        ErrorDetail refusal = ReleaseHandlers.checkNotReleasing(record);
+        if (refusal != null) {
+            throw new RegistryException(refusal);
+        }
+    }
+
+    static String historyHint(String name) {
+        return "To list the versions, run: omnirelay mesh config history " + ShellWord.quote(name);
     }
 
     /** Returns the label of a version in a diff: NAME@REVISION. */
     static String label(ConfigDocument config) {
-        return config.getName() + "@" + config.getMeta().getModRevision();
+        return config.getName() + "@" + ConfigReleases.current(config).getMeta().getModRevision();
     }
 }

@@ -50,6 +50,7 @@ public final class EditCommand implements Callable<Integer> {
         String editor = findEditor(streams);
         try (Session session = config.mesh.session()) {
             ConfigDocument original = session.client().config().get(name);
+            Documents.requireNoRelease(original);
             Path file;
             try (TemporaryFile draft =
                     TemporaryFile.inSystemDirectory("omnirelay-" + name + "-", extension(original))) {

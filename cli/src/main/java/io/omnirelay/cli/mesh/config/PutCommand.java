@@ -1,17 +1,9 @@
 package io.omnirelay.cli.mesh.config;
 
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.ConfigFormat;
 import io.omnirelay.cli.adapters.ConfigAdapter;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.file.ConfigContent;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.output.Names;
-import io.omnirelay.cli.output.Streams;
-import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -64,63 +56,17 @@ public final class PutCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<String> formats = List.of("yaml", "json", "properties", "text", ConfigContent.STRUCTURED);
-        String requestedFormat =
-                format == null ? null : format.toLowerCase(Locale.ROOT).replace("yml", "yaml");
-        if (requestedFormat != null && !formats.contains(requestedFormat)) {
-            throw OptionValues.invalid("--format", requestedFormat, "yaml, json, properties, text or structured");
-        }
-        Streams streams = config.mesh.streams();
-        String text = ConfigContent.read(file, streams.in(), streams::note);
-        if (text.isEmpty() && file.equals("-")) {
-            throw RegistryException.invalid(
-                    "standard input is empty, perhaps because the command before the pipe failed",
-                    "Nothing was changed. To store an empty document, use -f /dev/null.");
-        }
+        LocalFile local = LocalFile.read(file, format, config.mesh.streams());
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
             ConfigDocument existing = documents.findExisting(name);
-            ConfigDocument content = ConfigContent.parse(
-                    name, requestedFormat == null ? inferFormat(existing) : requestedFormat, file, text);
             documents.write(
-                    ConfigAdapter.putRequest(content)
+                    ConfigAdapter.putRequest(local.parse(name, existing))
                             .putAllSetLabels(labels.labelsToSet())
                             .addAllRemoveLabels(labels.labelsToRemove()),
                     existing,
                     flags);
         }
         return 0;
-    }
-
-    /**
-     * Chooses the format when --format is absent. An existing document keeps its format, and a file whose extension
-     * contradicts that format is rejected. A new one gets it from the extension of the file, or else of its name.
-     */
-    private String inferFormat(@Nullable ConfigDocument existing) {
-        ConfigFormat fileFormat = ConfigContent.formatOf(file);
-        boolean isExtensionUnknown = fileFormat == ConfigFormat.CONFIG_FORMAT_TEXT;
-        if (existing == null) {
-            return Names.format(isExtensionUnknown ? ConfigContent.formatOf(name) : fileFormat);
-        }
-        String existingFormat = ConfigContent.formatName(existing);
-        // A document without text is a structured one (a JSON object), which cannot be read from a properties file.
-        boolean isCompatible = existing.hasText()
-                ? isExtensionUnknown
-                        || existingFormat.equals("text")
-                        || fileFormat == existing.getText().getFormat()
-                : fileFormat != ConfigFormat.CONFIG_FORMAT_PROPERTIES;
-        if (!isCompatible) {
-            throw RegistryException.precondition(
-                    "config " + name + " has the format " + existingFormat + ", but " + file + " looks like "
-                            + Names.format(fileFormat),
-                    "To change the document's format, add --format " + Names.format(fileFormat) + ".");
-        }
-        if (!existing.hasText() && fileFormat != ConfigFormat.CONFIG_FORMAT_JSON) {
-            config.mesh
-                    .streams()
-                    .note(name + " is a structured document, which keeps no comments; --format "
-                            + Names.format(fileFormat) + " stores the file as it is");
-        }
-        return existingFormat;
     }
 }

@@ -1,14 +1,15 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigVersion;
 import io.omnirelay.cli.adapters.ConfigAdapter;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.output.ShellWord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -76,8 +77,10 @@ public final class RollbackCommand implements Callable<Integer> {
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
             ConfigDocument oldDocument = targetRevision != null
-                    ? readRevision(session, targetRevision)
-                    : readVersion(session, requestedNumber);
+                    ? readRevision(documents, targetRevision)
+                    : session.client()
+                            .config()
+                            .version(name, documents.revisionOfVersion(name, requestedNumber, "--to"));
             ConfigDocument existing = documents.findExisting(name);
             long versionNumber = oldDocument.getMeta().getVersion();
             // The value of --to is also a valid version number, so the user may have confused the two.
@@ -96,11 +99,16 @@ public final class RollbackCommand implements Callable<Integer> {
 
     private void undoLastChange() {
         try (Session session = config.mesh.session()) {
-            List<ConfigVersion> newestFirst = session.client().config().history(name);
+            Documents documents = new Documents(config.mesh, session);
+            ConfigDocument existing = documents.findExisting(name);
+            Documents.requireNoRelease(existing);
+            List<ConfigVersion> newestFirst = session.client().config().history(name).stream()
+                    .filter(RollbackCommand::wasCurrent)
+                    .toList();
             if (newestFirst.size() < 2 || newestFirst.get(1).getDeleted()) {
                 throw RegistryException.precondition(
                         "config " + name + " has no previous version, because it has not changed since it was created",
-                        historyHint(name));
+                        Documents.historyHint(name));
             }
             ConfigVersion current = newestFirst.getFirst();
             ConfigVersion previous = newestFirst.get(1);
@@ -108,18 +116,26 @@ public final class RollbackCommand implements Callable<Integer> {
             if (current.getDeleted()) {
                 flags.createsOnly = true;
             } else if (flags.ifMatch.isEmpty()) {
-                flags.ifMatch = Long.toString(current.getRevision());
+                // A release changes the etag without making a new current version.
+                boolean isSameVersion = existing != null
+                        && ConfigReleases.current(existing).getMeta().getModRevision() == current.getRevision();
+                flags.ifMatch = Long.toString(
+                        existing != null && isSameVersion
+                                ? existing.getMeta().getModRevision()
+                                : current.getRevision());
             }
             config.mesh
                     .streams()
                     .note("the previous version is " + previous.getVersion() + ", at revision "
                             + previous.getRevision());
-            Documents documents = new Documents(config.mesh, session);
-            restore(
-                    documents,
-                    session.client().config().version(name, previous.getRevision()),
-                    documents.findExisting(name));
+            restore(documents, session.client().config().version(name, previous.getRevision()), existing);
         }
+    }
+
+    /** Returns false for a candidate that was not promoted. */
+    static boolean wasCurrent(ConfigVersion version) {
+        return version.getReleaseState() != ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED
+                && version.getReleaseState() != ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING;
     }
 
     /** The labels stay unchanged, unless the document was deleted: then the old version's labels are restored. */
@@ -132,12 +148,12 @@ public final class RollbackCommand implements Callable<Integer> {
                 flags);
     }
 
-    private ConfigDocument readRevision(Session session, long revision) {
+    private ConfigDocument readRevision(Documents documents, long revision) {
         try {
-            return session.client().config().version(name, revision);
+            return documents.session().client().config().version(name, revision);
         } catch (RegistryException e) {
             boolean isUnknown = e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.COMPACTED;
-            if (!isUnknown || revisionsOfVersion(session, revision).isEmpty()) {
+            if (!isUnknown || documents.revisionsOfVersion(name, revision).isEmpty()) {
                 throw e;
             }
             throw RegistryException.of(
@@ -147,36 +163,5 @@ public final class RollbackCommand implements Callable<Integer> {
                             + ".",
                     e);
         }
-    }
-
-    private ConfigDocument readVersion(Session session, long versionNumber) {
-        List<Long> revisions = revisionsOfVersion(session, versionNumber);
-        if (revisions.size() == 1) {
-            return session.client().config().version(name, revisions.getFirst());
-        }
-
-        throw revisions.isEmpty()
-                ? RegistryException.of(
-                        ErrorCode.NOT_FOUND,
-                        "version " + versionNumber + " is not in the retained history of config " + name,
-                        historyHint(name))
-                : RegistryException.invalid(
-                        "config " + name + " was deleted and created again, so it has a version " + versionNumber
-                                + " at each of the revisions " + revisions,
-                        "Choose one with --to REVISION. " + historyHint(name));
-    }
-
-    /**
-     * Returns the revisions that have this version number. There can be several, as numbers restart after a deletion.
-     */
-    private List<Long> revisionsOfVersion(Session session, long versionNumber) {
-        return session.client().config().history(name).stream()
-                .filter(each -> each.getVersion() == versionNumber)
-                .map(ConfigVersion::getRevision)
-                .toList();
-    }
-
-    private static String historyHint(String name) {
-        return "To list the versions, run: omnirelay mesh config history " + ShellWord.quote(name);
     }
 }

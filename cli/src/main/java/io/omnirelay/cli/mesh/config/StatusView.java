@@ -1,11 +1,15 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.v1.ConfigInstance;
+import io.meshkit.v1.ConfigInstanceState;
+import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.GetConfigStatusResponse;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;
+import java.util.List;
 
 /**
  * Prints the table output of {@code mesh config status}: which version of a config document each running application
@@ -32,6 +36,9 @@ final class StatusView {
         // Rows.NAMES is the output mode for scripts, which prints only the instance names.
         if (streams.headers() && streams.rows() != Streams.Rows.NAMES) {
             streams.out().println(summary(status));
+            if (status.hasRelease()) {
+                streams.out().println((describe(status.getRelease()) + " " + status.getReleaseProgress()).strip());
+            }
         }
         if (status.getInstancesCount() > 0) {
             INSTANCES.print(status.getInstancesList(), streams);
@@ -58,19 +65,40 @@ final class StatusView {
     }
 
     private static String summary(GetConfigStatusResponse status) {
-        int instanceCount = status.getApplied() + status.getRejected() + status.getOutdated();
+        int instanceCount = status.getApplied() + status.getRejected() + status.getOutdated() + status.getCandidate();
         long version = status.getCurrent().getVersion();
         if (instanceCount == 0) {
             return "No running instance has reported on " + status.getName() + ", which is at version " + version + ".";
         }
+        boolean isReleasing = ConfigReleases.isRunning(status.getRelease());
         return status.getApplied() + " of " + instanceCount + (instanceCount == 1 ? " instance has" : " instances have")
                 + " version " + version
-                + (status.getRejected() == 0 ? "" : "; " + status.getRejected() + " rejected it") + ".";
+                + (isReleasing ? ", and " + status.getCandidate() + " the candidate" : "")
+                + (status.getRejected() == 0
+                        ? ""
+                        : "; " + status.getRejected() + (isReleasing ? " rejected a version" : " rejected it"))
+                + ".";
+    }
+
+    /** Returns a sentence on where a release stands, or how it has ended. */
+    static String describe(ConfigRelease release) {
+        String version = "Version " + release.getCandidate().getVersion();
+        if (!ConfigReleases.isRunning(release)) {
+            return version + " was " + Names.format(release.getState())
+                    + (release.getOutcome().isEmpty() ? "" : ": " + Visible.escapeLine(release.getOutcome())) + ".";
+        }
+        List<Integer> steps = ConfigReleases.steps(release.getPlan());
+        return version + " is being released, at step " + (steps.indexOf(release.getPercentage()) + 1) + " of "
+                + steps.size()
+                + (release.getPercentage() == 0 ? " (chosen instances)." : " (" + release.getPercentage() + " %).");
     }
 
     private static String reason(ConfigInstance instance) {
-        return instance.getReasonHidden()
-                ? "(hidden: the instance also uses documents that you may not read)"
+        String reason = instance.getReasonHidden()
+                ? "(hidden: it may quote a purged version, or documents that you may not read)"
                 : instance.getReason();
+        boolean isEarlierRejection =
+                instance.hasRejected() && instance.getState() != ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED;
+        return isEarlierRejection ? "rejected version " + instance.getRejected().getVersion() + ": " + reason : reason;
     }
 }

@@ -1,5 +1,8 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.ConfigReleases;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.ConfigDocument;
 import io.omnirelay.agent.supervise.Signals;
 import io.omnirelay.agent.supervise.TokenRenewal;
@@ -11,11 +14,15 @@ import io.omnirelay.cli.ops.config.ConfigSync;
 import io.omnirelay.cli.ops.config.SyncedFile;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.config.HostName;
+import io.omnirelay.internal.config.InstanceIdentity;
 import io.omnirelay.internal.files.PlatformFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -88,6 +95,19 @@ public final class SyncCommand implements Callable<Integer> {
     @Nullable
     String mode;
 
+    @Option(
+            names = "--instance",
+            paramLabel = "NAME",
+            description =
+                    "This instance's name in the status and in releases. Default: $$MESHKIT_INSTANCE, or HOST:FILE.")
+    String instanceName = "";
+
+    @Option(
+            names = "--instance-label",
+            paramLabel = "KEY=VALUE",
+            description = "A label by which a release can select this instance. Repeatable.")
+    Map<String, String> instanceLabels = new HashMap<>();
+
     @Option(names = "--once", description = "Update the file once, and exit.")
     boolean once;
 
@@ -121,18 +141,22 @@ public final class SyncCommand implements Callable<Integer> {
                 inPlace,
                 parseMode(target),
                 streams);
+        InstanceIdentity instance = InstanceIdentity.of(
+                instanceName,
+                instanceLabels,
+                () -> HostName.get() + ":" + outputFile.toAbsolutePath().normalize());
+        new Check().labels("--instance-label", instance.labels()).error().ifPresent(error -> {
+            throw new RegistryException(error);
+        });
         try (Session session = config.mesh.sessionWithoutCheck()) {
             if (once) {
                 try (TokenRenewal _ = new TokenRenewal(session.client())) {
                     ConfigDocument document = new Documents(config.mesh, session).readCurrent(name);
-                    boolean isWritten = file.write(document);
-                    if (!file.reloadIfDue(document) && !isWritten) {
-                        file.report(document, "unchanged");
-                    }
+                    writeOnce(file, instance.select(document), ConfigReleases.current(document));
                 }
                 return 0;
             }
-            ConfigSync sync = new ConfigSync(name, file, streams);
+            ConfigSync sync = new ConfigSync(name, instance, file, streams);
             try (Interrupt interrupt = new Interrupt(sync::stop, streams, ExitCode.OK);
                     Signals hangUp = Signals.only("HUP", sync::reload);
                     // The session closes first, so that the registry drops this process's report of which version it
@@ -142,6 +166,25 @@ public final class SyncCommand implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    /** Falls back to the current version, so that a bad candidate does not keep a program from starting. */
+    private void writeOnce(SyncedFile file, ConfigDocument version, ConfigDocument current)
+            throws InterruptedException {
+        try {
+            boolean isWritten = file.write(version);
+            if (!file.reloadIfDue(version) && !isWritten) {
+                file.report(version, "unchanged");
+            }
+        } catch (RegistryException e) {
+            if (version.equals(current)) {
+                throw e;
+            }
+            config.mesh
+                    .streams()
+                    .note(e.detail().getMessage() + ", which is a candidate; writing the current version instead");
+            writeOnce(file, current, current);
+        }
     }
 
     private @Nullable Set<PosixFilePermission> parseMode(Path target) {

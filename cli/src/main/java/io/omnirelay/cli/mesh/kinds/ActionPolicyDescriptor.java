@@ -28,6 +28,11 @@ final class ActionPolicyDescriptor extends RecordDescriptor<ActionPolicy> {
                 .commaSeparated();
         field("--cluster ID", "clusters", "Apply only to changes of this cluster or its peers. Repeatable.")
                 .commaSeparated();
+        field(
+                        "--config PATTERN",
+                        "configs",
+                        "Apply only to changes of these config documents, such as '*-prod'. Repeatable.")
+                .commaSeparated();
         field("--require-reason", "require_reason", "Require a reason.");
         field("--require-ticket", "require_ticket", "Require a change ticket.");
         field(
@@ -66,6 +71,9 @@ final class ActionPolicyDescriptor extends RecordDescriptor<ActionPolicy> {
         }
         if (policy.getClustersCount() > 0) {
             restrictions.add("cluster=" + String.join(",", policy.getClustersList()));
+        }
+        if (policy.getConfigsCount() > 0) {
+            restrictions.add("config=" + String.join(",", policy.getConfigsList()));
         }
         return restrictions.toString();
     }

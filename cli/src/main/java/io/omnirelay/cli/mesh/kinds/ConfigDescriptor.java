@@ -1,6 +1,7 @@
 package io.omnirelay.cli.mesh.kinds;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.WatchConfigRequest;
@@ -27,7 +28,12 @@ final class ConfigDescriptor extends RecordDescriptor<ConfigDocument> {
                 .text("UPDATED", c -> Names.format(c.getMeta().getUpdatedAt()))
                 .text("BY", c -> c.getMeta().getUpdatedBy())
                 .text("TICKET", c -> c.getMeta().getChangeTicket())
-                .text("FORMAT", ConfigContent::formatName);
+                .text("FORMAT", ConfigContent::formatName)
+                .text(
+                        "CANDIDATE",
+                        c -> ConfigReleases.isRunning(c.getRelease())
+                                ? Long.toString(c.getRelease().getCandidate().getVersion())
+                                : "");
     }
 
     @Override

@@ -16,6 +16,9 @@ final class ApplicationCalls {
     private ApplicationCalls() {}
 
     static List<String> coveredBy(ActionPolicy policy) {
+        if (policy.getConfigsCount() > 0) {
+            return List.of();
+        }
         List<String> rpcs = new ArrayList<>();
         if (policy.getClustersCount() == 0) {
             rpcs.addAll(IN_NAMESPACE);

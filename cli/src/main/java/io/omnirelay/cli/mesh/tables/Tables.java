@@ -57,6 +57,7 @@ public final class Tables {
             .text("UPDATED", v -> Names.format(v.getUpdatedAt()))
             .text("BY", ConfigVersion::getUpdatedBy)
             .text("TICKET", ConfigVersion::getChangeTicket)
+            .important("STATE", Tables::state)
             .prose("REASON", ConfigVersion::getReason)
             .build();
 
@@ -85,6 +86,15 @@ public final class Tables {
             .build();
 
     private Tables() {}
+
+    private static String state(ConfigVersion version) {
+        String release = switch (version.getReleaseState()) {
+            case CONFIG_RELEASE_STATE_RUNNING -> "candidate";
+            case CONFIG_RELEASE_STATE_PROMOTED, CONFIG_RELEASE_STATE_ABORTED -> Names.format(version.getReleaseState());
+            case CONFIG_RELEASE_STATE_UNSPECIFIED, UNRECOGNIZED -> "";
+        };
+        return version.getPurged() ? (release.isEmpty() ? "" : release + ",") + "purged" : release;
+    }
 
     private static String summarizeChanges(List<RecordChange> changes) {
         if (changes.isEmpty()) {

@@ -8,6 +8,7 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CountAuditResponse;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
+import io.meshkit.v1.PurgedEntry;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +72,17 @@ public final class AuditVerification {
      * @param from the first revision verified
      * @param end the last position verified
      * @param firstHashTrusted true if the first entry's hash was trusted, because its predecessor has been compacted
+     * @param purged the number of entries from which content was purged
+     * @param purgedUnchecked how many of those cannot be checked, because a recovery has lost the entry of their purge
      */
     public record VerificationResult(
-            long entries, long from, Link end, boolean firstHashTrusted, List<NodeHash> nodeHashes) {
+            long entries,
+            long from,
+            Link end,
+            boolean firstHashTrusted,
+            long purged,
+            long purgedUnchecked,
+            List<NodeHash> nodeHashes) {
         /** Returns true if the verified range includes the revision that the node reported. */
         public boolean wasCompared(NodeHash nodeHash) {
             return nodeHash.failure() == null
@@ -87,7 +98,12 @@ public final class AuditVerification {
     private final Session session;
     private final AuditWalk auditReader;
     private final List<NodeHash> nodeHashes = new ArrayList<>();
+
+    /** For the revision of each purge that is still to come, the hashes that its entry must record. */
+    private final TreeMap<Long, List<PurgedEntry>> awaitedPurges = new TreeMap<>();
+
     private @Nullable Link lastLink;
+    private long purged;
     private long entries;
 
     public AuditVerification(Session session) {
@@ -123,7 +139,19 @@ public final class AuditVerification {
             compareWithNodes(lastLink);
         }
         auditReader.forEach(from, to, this::verifyEntry);
-        return new VerificationResult(entries, from, end(), firstHashTrusted, List.copyOf(nodeHashes));
+        // A purge may have happened during the verification.
+        while (!awaitedPurges.isEmpty() && awaitedPurges.lastKey() > to) {
+            long next = to + 1;
+            to = awaitedPurges.lastKey();
+            if (to > AuditWalk.newestRevision(auditReader.count())) {
+                throw notVouchedFor(
+                        awaitedPurges.lastEntry().getValue().getFirst().getRevision(), to);
+            }
+            auditReader.forEach(next, to, this::verifyEntry);
+        }
+        long unchecked = awaitedPurges.values().stream().mapToLong(List::size).sum();
+        return new VerificationResult(
+                entries, from, end(), firstHashTrusted, purged, unchecked, List.copyOf(nodeHashes));
     }
 
     private void throwIfNoNodeResponded() {
@@ -158,11 +186,19 @@ public final class AuditVerification {
 
     /** Checks one entry, and throws on a mismatch. Always returns true, which tells the reader to continue. */
     private boolean verifyEntry(AuditEntry entry) {
-        if (lastLink != null) {
+        if (entry.getPurgedBy() > 0) {
+            awaitPurge(entry);
+        } else if (lastLink != null) {
             ByteString computedHash = AuditChain.hash(lastLink.hash(), entry);
             if (!computedHash.equals(entry.getHash())) {
                 throw brokenChain(
                         new Link(entry.getRevision(), entry.getHash()), new Link(entry.getRevision(), computedHash));
+            }
+        }
+        for (PurgedEntry awaited :
+                Objects.requireNonNullElse(awaitedPurges.remove(entry.getRevision()), List.<PurgedEntry>of())) {
+            if (!entry.getPurgedEntriesList().contains(awaited)) {
+                throw notVouchedFor(awaited.getRevision(), entry.getRevision());
             }
         }
         Link position = new Link(entry.getRevision(), entry.getHash());
@@ -170,6 +206,29 @@ public final class AuditVerification {
         lastLink = position;
         entries++;
         return true;
+    }
+
+    private void awaitPurge(AuditEntry entry) {
+        purged++;
+        if (entry.getPurgedBy() <= entry.getRevision()) {
+            throw notVouchedFor(entry.getRevision(), entry.getPurgedBy());
+        }
+        if (lastLink != null) {
+            awaitedPurges
+                    .computeIfAbsent(entry.getPurgedBy(), _ -> new ArrayList<>())
+                    .add(PurgedEntry.newBuilder()
+                            .setRevision(entry.getRevision())
+                            .setHash(AuditChain.hashAfterPurge(lastLink.hash(), entry))
+                            .build());
+        }
+    }
+
+    private static RegistryException notVouchedFor(long revision, long purgeRevision) {
+        return RegistryException.of(
+                ErrorCode.CORRUPTION,
+                "audit entry " + revision + " breaks the hash chain: it differs from what the purge at revision "
+                        + purgeRevision + " has recorded",
+                "This entry or an earlier one was modified. To compare the nodes, run: omnirelay quorum hash");
     }
 
     private void compareWithNodes(Link position) {

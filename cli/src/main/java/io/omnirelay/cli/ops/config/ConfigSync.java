@@ -10,6 +10,7 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.WatchConfigRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.internal.config.InstanceIdentity;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -27,6 +28,7 @@ public final class ConfigSync {
     private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(1);
 
     private final String name;
+    private final InstanceIdentity instance;
     private final SyncedFile file;
     private final Streams streams;
     private final Semaphore wakeups = new Semaphore(0);
@@ -50,7 +52,8 @@ public final class ConfigSync {
      */
     private record Retry(Duration delay, long atNanos, boolean wasFileMissing) {}
 
-    public ConfigSync(String name, SyncedFile file, Streams streams) {
+    public ConfigSync(String name, InstanceIdentity instance, SyncedFile file, Streams streams) {
+        this.instance = instance;
         this.name = name;
         this.file = file;
         this.streams = streams;
@@ -64,7 +67,7 @@ public final class ConfigSync {
     public void run(Session session) throws InterruptedException {
         WatchConfigRequest request = session.withReadOptions(
                 WatchConfigRequest.newBuilder().setName(name).build());
-        try (ConfigReporter reporter = session.client().config().reporter();
+        try (ConfigReporter reporter = session.client().config().reporter(instance.name(), instance.labels());
                 Informer<ConfigDocument> informer = Informer.config(session.client(), request)
                         .handler(new WakeupHandler())
                         .start()) {
@@ -74,7 +77,7 @@ public final class ConfigSync {
                 if (failure.isPresent()) {
                     throw failure.get();
                 }
-                Optional<ConfigDocument> config = informer.get(name);
+                Optional<ConfigDocument> config = informer.get(name).map(reporter::select);
                 reportProblemChange(
                         informer.isStale()
                                 ? "the registry does not answer"

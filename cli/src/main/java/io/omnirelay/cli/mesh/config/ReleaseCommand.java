@@ -1,0 +1,70 @@
+package io.omnirelay.cli.mesh.config;
+
+import io.meshkit.api.ConfigReleases;
+import io.meshkit.v1.ConfigDocument;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.MutationFlags;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh config release}: starts the gradual release of a new version, or changes its plan. */
+@Command(
+        name = "release",
+        description = "Releases a new version of a document step by step, and withdraws it if it fails.",
+        footer = {
+            "",
+            "The default steps are 5, 25 and 100 %% of the instances. The registry carries them out, so the",
+            "command returns at once. It aborts the release if an instance rejects the candidate or goes down.",
+            "Without --file, the options change the plan of the running release."
+        })
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class ReleaseCommand implements Callable<Integer> {
+    @ParentCommand
+    ConfigCommand config;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = ConfigCommand.NAME_HELP)
+    String name;
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "The candidate, in the document's format; - for standard input.")
+    @Nullable
+    String file;
+
+    @Mixin
+    PlanFlags plan;
+
+    @Mixin
+    MutationFlags flags;
+
+    @Override
+    public Integer call() {
+        LocalFile local = file == null ? null : LocalFile.read(file, null, config.mesh.streams());
+        try (Session session = config.mesh.session()) {
+            Documents documents = new Documents(config.mesh, session);
+            ConfigDocument record = documents.readCurrent(name);
+            if (local != null) {
+                documents.release(local.parse(name, record), plan.plan(), flags);
+            } else if (ConfigReleases.isRunning(record.getRelease()) && plan.isGiven()) {
+                // Without this, the candidate of a release that was aborted a moment ago would be released again.
+                flags.ifMatch =
+                        flags.ifMatch.isEmpty() ? Long.toString(record.getMeta().getModRevision()) : flags.ifMatch;
+                documents.release(
+                        ConfigReleases.candidate(record),
+                        plan.applyTo(record.getRelease().getPlan()),
+                        flags);
+            } else {
+                throw OptionValues.missing(
+                        "--file", "the new version, or options that change the plan of a running release");
+            }
+        }
+        return 0;
+    }
+}

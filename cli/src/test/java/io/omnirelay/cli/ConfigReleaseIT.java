@@ -1,0 +1,137 @@
+package io.omnirelay.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.testing.Await;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Releases and purges on three processes, with a node that is killed. */
+@Timeout(600)
+class ConfigReleaseIT {
+    @TempDir
+    Path directory;
+
+    private Cli cli;
+
+    @BeforeEach
+    void up() {
+        cli = new Cli(directory);
+        cli.ok("quorum", "up", "--base-port", Integer.toString(TestPorts.base(3)), "--wait", "180");
+    }
+
+    @AfterEach
+    void down() {
+        cli.ok("quorum", "down");
+    }
+
+    private String config(String command) {
+        return cli.ok(("mesh config " + command + " --timeout 60s").split(" "));
+    }
+
+    private void write(String command, String content) throws IOException {
+        config(command + " -f " + Files.writeString(directory.resolve("new.conf"), content));
+    }
+
+    private void killLeader() throws IOException {
+        Path quorum = directory.resolve("quorum");
+        try (MeshKitClient client = MeshKitClient.open(ClientContext.load(quorum))) {
+            Path pid = quorum.resolve(client.quorum().status().getLeader()).resolve("pid");
+            ProcessHandle process = ProcessHandle.of(
+                            Long.parseLong(Files.readString(pid).strip()))
+                    .orElseThrow();
+            assertThat(process.destroyForcibly()).isTrue();
+            process.onExit().join();
+        }
+    }
+
+    private static List<Path> filesWith(Path directory, String text) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+                    found.add(file);
+                }
+            }
+        }
+        return found;
+    }
+
+    @Test
+    void purgedValue_leavesTheFilesOfAllNodes_alsoOfOneThatWasDown() throws Exception {
+        String secret = "8fK2qLx7Zp3WvN5t";
+        Path quorum = directory.resolve("quorum");
+        write("put db", secret);
+        cli.ok("quorum", "snapshot");
+        write("put db", "clean");
+        assertThat(filesWith(quorum, secret))
+                .anyMatch(file -> file.toString().endsWith(".sst"))
+                .anyMatch(file -> file.toString().contains("log_"));
+        killLeader();
+
+        config("purge db --all --reason leak --yes");
+        Await.until(() -> filesWith(quorum, "Removed purged content").size() == 2);
+        cli.ok("quorum", "up", "--wait", "180");
+        Await.until(() -> filesWith(quorum, "Removed purged content").size() == 3);
+
+        assertThat(filesWith(quorum, secret)).isEmpty();
+        assertThat(cli.ok("mesh", "audit", "verify")).contains("content was purged from 2");
+        cli.ok("quorum", "hash");
+    }
+
+    @Test
+    @Tag("nightly")
+    void badVersion_reachesOnlyTheFirstStepOf20Instances_andIsWithdrawn_afterTheLeaderIsKilled() throws Exception {
+        write("put web", "good");
+        Path outputs = Files.createDirectory(directory.resolve("instances"));
+        Path seen = Files.createDirectory(directory.resolve("seen"));
+        Path leaderKilled = directory.resolve("killed");
+        // The instance takes the bad version, and its reload fails only once the leader is dead.
+        String reload = "grep -q good \"$CONFIG_FILE\" || { cp \"$CONFIG_FILE\" " + seen + "; until test -e "
+                + leaderKilled + "; do sleep 0.1; done; false; }";
+        List<Thread> instances = IntStream.range(0, 20)
+                .mapToObj(i -> Thread.ofPlatform()
+                        .start(() -> cli.run(
+                                "mesh",
+                                "config",
+                                "sync",
+                                "web",
+                                "--out",
+                                outputs + "/" + i,
+                                "--exec",
+                                reload,
+                                "--exec-timeout",
+                                "5m")))
+                .toList();
+        try {
+            Await.until(() -> config("status web").contains("20 of 20"));
+            write("release web --wait 1s", "bad");
+            Await.until(() -> !filesWith(seen, "bad").isEmpty());
+            killLeader();
+            Files.createFile(leaderKilled);
+
+            Await.until(() -> config("status web").contains("Version 2 was aborted")
+                    && filesWith(outputs, "good").size() == 20);
+            assertThat(filesWith(seen, "bad")).hasSize(1);
+        } finally {
+            for (Thread instance : instances) {
+                instance.interrupt();
+                instance.join();
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.omnirelay.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.api.ConfigReleases;
+import io.meshkit.client.LiveConfig;
+import io.meshkit.testing.Await;
+import io.meshkit.v1.ConfigDocument;
+import io.omnirelay.internal.config.InstanceIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+
+/** Releases, copies and purges from the command line, on a real node. */
+class ConfigReleaseTest extends GrantedCredentials {
+    record Settings(int port) {}
+
+    private Cli.Result run(String command) {
+        return admin.run(("mesh " + command.replace("@", state + "/")).split(" "));
+    }
+
+    private String ok(String command) {
+        Cli.Result result = run(command);
+        assertThat(result.exitCode()).as("%s: %s", command, result.err()).isZero();
+        return result.out();
+    }
+
+    private void write(String command, String content) throws IOException {
+        Files.writeString(state.resolve("new.yml"), content);
+        ok("config " + command + " -f @new.yml");
+    }
+
+    @Test
+    void chosenInstances_getTheCandidate_untilOneRejectsIt() throws Exception {
+        write("put shop", "port: 1\n");
+        try (LiveConfig<Settings> live = operator.config().watch("shop", Settings.class)) {
+            Await.until(() -> ok("config status shop").contains("1 of 1 instance"));
+            String instance = ok("config status shop -o name").strip();
+            write("release shop --instance-label tier=canary --instance " + instance, "port: 2\n");
+
+            Await.until(() -> ok("config status shop").contains("and 1 the candidate"));
+            assertThat(live.get().port()).isEqualTo(2);
+            assertThat(ok("config get shop")).isEqualTo("port: 1\n");
+            assertThat(run("config diff shop").out()).contains("-port: 1", "+port: 2");
+            ok("config sync shop --once --out @canary.yml --instance-label tier=canary");
+            ok("config sync shop --once --out @other.yml");
+            assertThat(state.resolve("canary.yml")).hasContent("port: 2");
+            assertThat(state.resolve("other.yml")).hasContent("port: 1");
+            assertThat(run("config rollback shop").err()).contains("config abort shop");
+            assertThat(ok("config promote shop")).contains("Version 2 was promoted.");
+
+            write("release shop --instance " + instance, "port: none\n");
+            Await.until(() -> ok("config status shop").contains("rejected version 3: config shop does not bind"));
+            assertThat(ok("config status shop"))
+                    .contains("Version 3 was aborted: instance " + instance + " rejected the candidate.");
+            Await.until(() -> live.problem().isEmpty());
+            assertThat(live.get().port()).isEqualTo(2);
+        }
+        assertThat(ok("config history shop")).containsSubsequence("aborted", "promoted");
+        ok("config rollback shop");
+        assertThat(ok("config get shop")).isEqualTo("port: 1\n");
+    }
+
+    @Test
+    void badCandidate_doesNotKeepAnInstanceFromStarting() throws Exception {
+        write("put late", "port: 1\n");
+        write("release late --instance init --instance " + InstanceIdentity.processName(), "port: none\n");
+
+        admin.ok(
+                "mesh",
+                "config",
+                "sync",
+                "late",
+                "--once",
+                "--out",
+                state + "/late.yml",
+                "--instance",
+                "init",
+                "--check",
+                "grep -q 1 $CONFIG_FILE");
+        assertThat(state.resolve("late.yml")).hasContent("port: 1");
+        try (LiveConfig<Settings> live = operator.config().watch("late", Settings.class)) {
+            assertThat(live.get().port()).isEqualTo(1);
+            Await.until(() -> ok("config status late").contains("was aborted"));
+        }
+    }
+
+    @Test
+    void export_keepsARunningRelease_andApplyLeavesItAlone() throws Exception {
+        write("put cart", "a: 1\n");
+        Files.writeString(state.resolve("before.yaml"), ok("export --only config"));
+        write("release cart --steps 50,100 --wait 1h", "a: 2\n");
+        Files.writeString(state.resolve("during.yaml"), ok("export --only config"));
+        ConfigDocument during = operator.config().get("cart");
+
+        ok("apply @before.yaml");
+        ok("apply @during.yaml");
+        assertThat(operator.config().get("cart")).isEqualTo(during);
+        ok("config abort cart");
+        ok("apply @during.yaml");
+        assertThat(ConfigReleases.isRunning(operator.config().get("cart").getRelease()))
+                .isFalse();
+
+        ok("config delete cart --yes");
+        ok("import @during.yaml");
+        assertThat(operator.config().get("cart").getCandidateText()).isEqualTo(during.getCandidateText());
+        assertThat(operator.config().get("cart").getRelease().getPlan())
+                .isEqualTo(during.getRelease().getPlan());
+        ok("config abort cart");
+    }
+
+    @Test
+    void copy_writesTheVersionThatTheDiffShowed() throws Exception {
+        write("put pay-prod", "a: 1\n");
+        write("put pay-staging", "a: 2\n");
+        Cli.Result diff = run("config diff pay-prod --from pay-staging --from-context @quorum");
+        String copy = diff.err().substring(diff.err().indexOf("config copy")).strip();
+        write("put pay-staging", "a: 3\n");
+
+        assertThat(diff.out()).contains("-a: 1", "+a: 2");
+        assertThat(run("config copy pay-prod --from pay-staging").err())
+                .contains("config diff pay-prod --from pay-staging");
+        ok(copy);
+        assertThat(ok("config get pay-prod")).isEqualTo("a: 2\n");
+        assertThat(run(copy).err())
+                .as("the target has changed since the review")
+                .contains("REVISION_MISMATCH");
+    }
+
+    @Test
+    void purge_keepsTheAuditChainValid_andLaterBackupsCannotRestoreThePurgedVersion() throws Exception {
+        write("put db", "a: clean\n");
+        write("put db", "a: hunter2\n");
+        long leaked = operator.config().get("db").getMeta().getModRevision();
+        write("put db", "a: hunter2 again\n");
+        write("put db", "a: fixed\n");
+
+        assertThat(run("config purge db --versions 2 --reason leak").err()).contains("--yes");
+        assertThat(run("config purge db --versions 2 --reason leak --yes").err())
+                .contains("Change the password", "earlier backups");
+        ok("config purge db --versions 3 --reason leak --yes");
+
+        assertThat(ok("audit list --json")).doesNotContain("hunter2").contains("a: clean");
+        assertThat(ok("audit verify")).contains("content was purged from 3 of them");
+        ok("backup save @after.backup");
+        assertThat(run("backup restore @after.backup --dry-run --revision " + leaked)
+                        .err())
+                .contains("was purged");
+    }
+}
