@@ -5,6 +5,7 @@ import io.meshkit.domain.FeatureGatedFields;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.access.ExternalNames;
 import io.meshkit.domain.config.PurgeSteps;
 import io.meshkit.domain.services.ServiceNames;
 import io.meshkit.storage.StoreView;
@@ -56,9 +57,11 @@ public record ReplicatedRegistry(RegistryStateMachine machine) implements StateF
         return StateMeta.checkStoreVersion(view);
     }
 
-    /** Returns the feature level (rolling-upgrade version) that the command's fields and service names require. */
+    /** Returns the feature level (rolling-upgrade version) that the command's fields and names require. */
     @Override
     public int neededLevel(Command command) {
-        return Math.max(FeatureGatedFields.FOR_COMMANDS.requiredLevel(command), ServiceNames.neededLevel(command));
+        return Math.max(
+                FeatureGatedFields.FOR_COMMANDS.requiredLevel(command),
+                Math.max(ServiceNames.neededLevel(command), ExternalNames.neededLevel(command)));
     }
 }

@@ -20,8 +20,7 @@ import java.util.regex.Pattern;
  * <p>RPC names ("verbs") are checked only for syntax, because other versions may have other RPCs.
  */
 public final class AccessChecks {
-    private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:/+=-]{0,255}");
-    private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:/+=*-]{0,255}");
+    private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:/+=*-]{0,255}");
     private static final Pattern RPC_NAME = Pattern.compile("[A-Z][A-Za-z0-9]{0,63}");
     static final String BUILT_IN_ROLE_PREFIX = "mesh.";
 
@@ -29,12 +28,17 @@ public final class AccessChecks {
 
     /** Returns true if a binding can name the principal. */
     public static boolean isPrincipal(String text) {
-        return PRINCIPAL.matcher(text).matches() && !Caller.isReserved(text);
+        // An asterisk marks a group, such as spiffe://mesh/*.
+        return isGroup(text) && text.indexOf('*') < 0 && !Caller.isReserved(text);
     }
 
     /** Returns true if a binding can name the group. */
     public static boolean isGroup(String text) {
-        return GROUP.matcher(text).matches();
+        return isPlainName(text) || ExternalNames.isValid(text);
+    }
+
+    static boolean isPlainName(String text) {
+        return PLAIN_NAME.matcher(text).matches();
     }
 
     static void checkPrincipal(String field, String principal, Check check) {
@@ -43,7 +47,8 @@ public final class AccessChecks {
                 () -> Errors.invalid(
                         field,
                         "invalid principal " + Check.quote(principal),
-                        "Use 1 to 256 letters, digits or the characters ._@:/+=-, starting with a letter or digit. The"
+                        "Use 1 to 256 letters, digits or the characters ._@:/+=-, starting with a letter or digit."
+                                + " After a prefix such as jwt:, any visible character except * is allowed. The"
                                 + " prefixes "
                                 + String.join(" and ", Caller.RESERVED) + " are reserved."));
     }
@@ -54,7 +59,8 @@ public final class AccessChecks {
                 () -> Errors.invalid(
                         field,
                         "invalid group " + Check.quote(group),
-                        "Use 1 to 256 letters, digits or the characters ._@:/+=*-, starting with a letter or digit."));
+                        "Use 1 to 256 letters, digits or the characters ._@:/+=*-, starting with a letter or digit."
+                                + " After a prefix such as jwt:, any visible character is allowed."));
     }
 
     /** Checks a list of group names. Every valid principal name is also a valid group name. */

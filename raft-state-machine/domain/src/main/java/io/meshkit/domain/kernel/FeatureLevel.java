@@ -135,6 +135,9 @@ public final class FeatureLevel {
     /** A planned failover is refused if it would lock applications out. */
     public static final int FAILOVER_LOCKOUT = 7;
 
+    /** The audit history has display names, and a name from a JWT may contain any visible character. */
+    public static final int EXTERNAL_NAMES = 7;
+
     /** Each block of the journal has a summary of what its entries can be filtered by. */
     public static final int JOURNAL_SUMMARIES = 7;
 

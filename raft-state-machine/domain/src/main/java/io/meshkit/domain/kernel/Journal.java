@@ -71,6 +71,7 @@ public final class Journal {
                 .setTerm(context.term())
                 .setLogIndex(logIndex)
                 .setCredential(context.caller().credentialLabel())
+                .setActorName(context.caller().credential().getDisplayName())
                 .addAllDenied(context.denials())
                 .addAllPurgedEntries(context.purgedEntries());
         if (origin != null) {

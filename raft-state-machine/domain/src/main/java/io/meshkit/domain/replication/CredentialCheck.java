@@ -7,6 +7,7 @@ import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.BindingKind;
+import io.meshkit.domain.access.ExternalNames;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.ReplicatedScope;
@@ -85,7 +86,7 @@ public record CredentialCheck(CommandContext context, Topology topology, String 
                 "spiffe://" + topology.region(topology.primary()).orElseThrow().getQuorumId() + "/";
         return subject.startsWith("spiffe://")
                 ? subject.startsWith(primaryIdPrefix) && !subject.startsWith(primaryIdPrefix + "operator/")
-                : !subject.startsWith("jwt:");
+                : !subject.startsWith("jwt:") && !subject.startsWith(ExternalNames.NAMED_ISSUER_PREFIX);
     }
 
     /**

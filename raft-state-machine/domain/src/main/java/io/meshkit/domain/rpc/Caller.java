@@ -24,6 +24,9 @@ public record Caller(String principal, Credential credential) {
     /** The credential method of join tokens, which can only be exchanged for a certificate and have no bindings. */
     public static final String JOIN_METHOD = "join";
 
+    /** The credential method of JWTs, which an external issuer has signed. */
+    public static final String JWT_METHOD = "jwt";
+
     /** Prefixes of principals that are reserved for the registry. */
     public static final List<String> RESERVED = List.of("meshkit:", "system:");
 

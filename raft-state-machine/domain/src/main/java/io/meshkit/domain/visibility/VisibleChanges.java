@@ -40,6 +40,7 @@ public final class VisibleChanges {
                 .setRevision(entry.getRevision())
                 .setTime(entry.getTime())
                 .setActor(entry.getActor())
+                .setActorName(entry.getActorName())
                 .setVerb(entry.getVerb())
                 .setReason(entry.getReason())
                 .setChangeTicket(entry.getChangeTicket())
