@@ -165,6 +165,8 @@
     <!-- The version that netty-bom names. -->
     <netty-tcnative.version>2.0.86.Final</netty-tcnative.version>
     <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
+    <json-smart.version>2.6.1</json-smart.version>
     <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.7.0-alpha</opentelemetry-proto.version>
@@ -432,6 +434,17 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose-jwt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>${oauth2-oidc-sdk.version}</version>
+      </dependency>
+      <!-- oauth2-oidc-sdk and json-path need different versions. -->
+      <dependency>
+        <groupId>net.minidev</groupId>
+        <artifactId>json-smart</artifactId>
+        <version>${json-smart.version}</version>
       </dependency>
 
       <!-- Service discovery -->

@@ -381,6 +381,8 @@
                   <buildArgs>
                     <buildArg>-march=compatibility</buildArg>
                     <buildArg>--enable-native-access=ALL-UNNAMED</buildArg>
+                    <!-- The OpenID Connect library holds the provider's addresses as java.net.URL. -->
+                    <buildArg>--enable-url-protocols=http,https</buildArg>
                     <buildArg>-J--sun-misc-unsafe-memory-access=allow</buildArg>
                     <!-- As on the JVM, SIGQUIT prints the threads and does not end the command. -->
                     <buildArg>--enable-monitoring=threaddump</buildArg>

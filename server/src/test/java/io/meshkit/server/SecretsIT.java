@@ -280,7 +280,7 @@ class SecretsIT {
         for (String node : quorum.nodes()) {
             try (Rest rest = new Rest(quorum, node)) {
                 String metrics = rest.call(ADMIN_TOKEN, "GET", "/metrics", "").body();
-                assertThat(metrics).contains("meshkit_access_denied_total", "meshkit_jwt_keys 2");
+                assertThat(metrics).contains("meshkit_access_denied_total", "meshkit_jwt_keys{issuer=\"jwt\"} 2");
                 answers.add(metrics);
                 for (String path : List.of(
                         "/meshkit/audit?pageSize=500",

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 public final class CommandLineJar {
     /** Matches the jars and entries that the CLI does not need. One that is missing here only costs some time. */
     private static final Pattern EXCLUDED = Pattern.compile(
-            "(meshkit-server|meshkit-raft|ratis|rocksdbjni|api|nimbus-jose-jwt|metrics|lit-html|codemirror|diff|js-yaml)-.*\\.jar"
+            "(meshkit-server|meshkit-raft|ratis|rocksdbjni|api|nimbus-jose-jwt|oauth2-oidc-sdk|content-type|lang-tag"
+                    + "|metrics|lit-html|codemirror|diff|js-yaml)-.*\\.jar"
                     + "|META-INF/maven/.*|io/meshkit/storage/rocksdb/.*");
 
     private CommandLineJar() {}

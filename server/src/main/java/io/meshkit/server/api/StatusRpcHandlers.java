@@ -63,6 +63,9 @@ public record StatusRpcHandlers(
                 .setLeader(replica.leader().map(NodeId::value).orElse(""))
                 .setFeatureLevel(replica.featureLevel())
                 .setTime(Times.timestamp(nowMs));
+        if (!credential.getDisplayName().isEmpty()) {
+            response.setDisplayName(credential.getDisplayName());
+        }
         if (credential.getExpiresAtMs() > 0) {
             response.setExpiresAt(Times.timestamp(credential.getExpiresAtMs()));
         }

@@ -3,7 +3,6 @@ package io.meshkit.server.node;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.quorum.proposals.ReadBarrier;
 import io.meshkit.server.runtime.calls.Deadline;
-import io.meshkit.server.runtime.config.ConfigException;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.AccessState;
 import io.meshkit.server.security.access.AuthRecheck;
@@ -15,36 +14,26 @@ import io.meshkit.server.security.access.MtlsProvider;
 import io.meshkit.server.security.access.TokenProvider;
 import io.meshkit.server.security.access.TokenUseRecorder;
 import io.meshkit.server.security.access.TokenUses;
-import io.meshkit.server.security.jwt.JwksSource;
-import io.meshkit.server.security.jwt.JwtKeys;
 import io.meshkit.server.security.jwt.JwtProvider;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 
 /** Creates the authenticator of a node, which accepts JWTs, join tokens, access tokens and client certificates. */
 final class AuthenticationProviders {
     private AuthenticationProviders() {}
 
-    static Authenticator authenticator(NodeContext node, ClientState clients, NodeServices nodeServices)
-            throws ConfigException, IOException {
+    static Authenticator authenticator(
+            NodeContext node, ClientState clients, NodeServices nodeServices, JwtIssuers issuers) {
         AccessState access = clients.access();
         TokenUses tokenUses = new TokenUses(node.clock()::nanos, node.clock()::millis);
         node.shutdownStack()
                 .add(
                         "token usage recorder",
                         TokenUseRecorder.start(tokenUses, nodeServices.replica(), nodeServices::submit));
-        Optional<JwtKeys> jwtKeys = jwtKeys(node);
         List<AuthenticationProvider> providers = new ArrayList<>();
-        jwtKeys.ifPresent(keys -> providers.add(new JwtProvider(
-                node.liveConfig()
-                        .value(
-                                "rules for JWTs",
-                                currentConfig -> jwt(currentConfig).rules()),
-                keys,
-                node.clock()::millis)));
+        if (!issuers.trusted().isEmpty()) {
+            providers.add(new JwtProvider(issuers.trusted(), node.clock()::millis));
+        }
         providers.add(new JoinTokenProvider(access));
         providers.add(new TokenProvider(access, tokenUses));
         // Rejects certificates of other regions' CAs that the registry has no record of. Must precede MtlsProvider.
@@ -55,8 +44,7 @@ final class AuthenticationProviders {
         AuthRecheck recheck = new AuthRecheck(
                 nodeServices.readiness()::requireAccepting,
                 timeoutMs ->
-                        jwtKeys.map(keys -> keys.awaitRequestedFetch(timeoutMs)).orElse(false)
-                                | tryReadBarrier(nodeServices.barrier(), timeoutMs),
+                        issuers.awaitRequestedFetches(timeoutMs) | tryReadBarrier(nodeServices.barrier(), timeoutMs),
                 System::nanoTime);
         return new Authenticator(List.copyOf(providers), access, recheck, clients.denials());
     }
@@ -77,42 +65,5 @@ final class AuthenticationProviders {
                 bootstrap.issuerCertificate(),
                 bootstrap.issuedOnly(),
                 access::findRecordedSerial);
-    }
-
-    /** Returns the JWT settings, which a reload cannot remove. */
-    private static ServerConfig.Jwt jwt(ServerConfig config) {
-        return Objects.requireNonNull(config.jwt());
-    }
-
-    /**
-     * Starts loading the JWT issuer's keys, if configured. An unreadable key file fails the start; an unreachable URL
-     * does not.
-     */
-    private static Optional<JwtKeys> jwtKeys(NodeContext node) throws ConfigException, IOException {
-        ServerConfig.Jwt jwt = node.config().jwt();
-        if (jwt == null) {
-            return Optional.empty();
-        }
-        JwtKeys.Source source = jwt.keysFile() != null
-                ? JwksSource.file(jwt.keysFile())
-                : JwksSource.url(Objects.requireNonNull(jwt.keysUrl()), jwt.ca());
-        JwtKeys keys = new JwtKeys(
-                source,
-                node.liveConfig()
-                        .value(
-                                "keys of the JWT issuer",
-                                currentConfig -> new JwtKeys.Limits(
-                                        jwt(currentConfig).refreshIntervalMs(),
-                                        jwt(currentConfig).staleMaxMs())),
-                node.metrics());
-        try {
-            // Keys from a file are loaded synchronously, and those from a URL in the background.
-            return Optional.of(node.shutdownStack().add("keys of the JWT issuer", keys.start(jwt.keysFile() != null)));
-        } catch (IOException e) {
-            throw new ConfigException(List.of("authentication.jwt.jwks-file: " + e.getMessage()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        }
     }
 }

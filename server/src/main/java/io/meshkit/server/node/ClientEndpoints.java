@@ -5,6 +5,7 @@ import io.meshkit.server.observe.TransportMetrics;
 import io.meshkit.server.runtime.calls.ActiveFault;
 import io.meshkit.server.runtime.clock.NodeClock;
 import io.meshkit.server.runtime.config.AdmissionSettings;
+import io.meshkit.server.runtime.config.AuthenticationSettings;
 import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.Authenticator;
@@ -33,6 +34,9 @@ final class ClientEndpoints implements AutoCloseable {
      * reaches the registry's own size check, which gives a clearer error.
      */
     private static final int REQUEST_SIZE_MARGIN_BYTES = 64 * 1024;
+
+    /** The room for the headers of a request besides its JWT. */
+    private static final int OTHER_HEADERS_BYTES = 8 << 10;
 
     /**
      * Long, because handshakes are slow when many clients start at once. A timed-out client reconnects immediately, so
@@ -120,6 +124,7 @@ final class ClientEndpoints implements AutoCloseable {
 
     private static TransportLimits toTransportLimits(ServerConfig config, ConnectionLimits connections) {
         return TransportLimits.builder()
+                .headerBytesMax(config.get(AuthenticationSettings.TOKEN_BYTES_MAX) + OTHER_HEADERS_BYTES)
                 .requestBodyBytesMax(config.get(LimitsSettings.REQUEST_BYTES_MAX) + REQUEST_SIZE_MARGIN_BYTES)
                 .requestTimeoutDefault(Duration.ofMillis(config.get(LimitsSettings.REQUEST_TIMEOUT_MS)))
                 .requestTimeoutMax(Duration.ofMillis(config.get(LimitsSettings.REQUEST_TIMEOUT_MS)))

@@ -83,7 +83,9 @@ final class FeatureContext {
         leases = new LeaseRpcHandlers(replica, nodeServices.leases(), calls, nodeServices.retry(), leaseAuthorizer);
         admission = new Admission(
                 node.liveConfig().value("admission", AdmissionLimits::of), System::nanoTime, node.metrics());
-        authenticator = AuthenticationProviders.authenticator(node, clientState, nodeServices);
+        JwtIssuers issuers = JwtIssuers.start(node);
+        authenticator = AuthenticationProviders.authenticator(node, clientState, nodeServices, issuers);
+        routes.addAll(issuers.signIn().routes(node.config()));
     }
 
     /**

@@ -59,10 +59,12 @@ final class CallFamilies {
                             "meshkit_issuing_key",
                             "1 if this node can issue certificates with the CA, 0 if not; NaN without such a CA.")
                     .withLabels("ca"),
-            gauge("meshkit_jwt_keys", "Public keys of the JWT issuer that the node accepts."),
-            gauge("meshkit_jwt_keys_age_seconds", "Time since the JWT issuer's keys were fetched."),
+            gauge("meshkit_jwt_keys", "Public keys of the JWT issuer that the node accepts.")
+                    .withLabels("issuer"),
+            gauge("meshkit_jwt_keys_age_seconds", "Time since the JWT issuer's keys were fetched.")
+                    .withLabels("issuer"),
             counter("meshkit_jwt_keys_fetched_total", "Attempts to fetch the JWT issuer's keys.")
-                    .withLabels("result"),
+                    .withLabels("issuer", "result"),
             gauge(
                             "omnirelay_tls_certificate_expiry_seconds",
                             "Time until the node's own certificate expires; negative after that.")

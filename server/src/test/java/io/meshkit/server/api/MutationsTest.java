@@ -14,7 +14,10 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.access.Grants;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.options.Scope;
+import io.meshkit.raft.ApplyListener;
 import io.meshkit.server.quorum.disk.DiskGate;
 import io.meshkit.server.quorum.proposals.FakeLeader;
 import io.meshkit.server.quorum.proposals.LeaderEvents;
@@ -30,6 +33,7 @@ import io.meshkit.server.security.access.TestAccess;
 import io.meshkit.server.security.admission.TurnQueue;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
+import io.meshkit.v1.Credential;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.LeadershipServiceGrpc;
 import io.meshkit.v1.MutationOptions;
@@ -163,6 +167,33 @@ class MutationsTest {
         assertThat(fromTheLog.getResult().getReplayed()).isTrue();
         assertThat(replica.index()).isEqualTo(index);
         assertThat(replica.readIndexCalls).hasValue(2);
+    }
+
+    @Test
+    void write_displayName_isOmittedUntilAllMembersKnowIt() {
+        Credential credential = Credential.newBuilder()
+                .setMethod(Caller.JWT_METHOD)
+                .setDisplayName("Alice")
+                .build();
+        Principal alice = new Principal(Grants.globalScope(new Caller("jwt:1", credential), Scope.SCOPE_OPERATE));
+        List<String> names = new ArrayList<>();
+        replica.listen(new ApplyListener() {
+            @Override
+            public void onApplied(long index, io.meshkit.domain.Applied applied) {
+                applied.entries().stream()
+                        .filter(entry -> entry.getActor().equals("jwt:1"))
+                        .forEach(entry -> names.add(entry.getActorName()));
+            }
+
+            @Override
+            public void onStateReplaced(long index) {}
+        });
+
+        mutations.write(verb, registration("p1", "before"), alice, Deadline.inMs(5_000));
+        replica.raiseToNewestFeatureLevel();
+        mutations.write(verb, registration("p2", "after"), alice, Deadline.inMs(5_000));
+
+        assertThat(names).containsExactly("", "Alice");
     }
 
     @Test

@@ -72,6 +72,7 @@ public final class ConsoleFiles {
             "services.js",
             "shards.js",
             "shell.js",
+            "signin.js",
             "signs.js",
             "split.js",
             "stream.js",

@@ -58,7 +58,7 @@ record FileChecks(List<String> problems, List<String> notices, Set<String> unusa
             MemberTls unused = MemberTls.open(config, new MemberRevocationCheck(config.memberSpiffeIdPrefix()));
         });
         checks.checkAccessFile(config);
-        checks.checkJwtKeys(config);
+        config.jwtIssuers().forEach(checks::checkJwtKeys);
         try {
             // Load the certificates for replication between regions, only to validate them.
             LinkIdentity unused = LinkIdentity.load(config);
@@ -109,15 +109,14 @@ record FileChecks(List<String> problems, List<String> notices, Set<String> unusa
         }
     }
 
-    private void checkJwtKeys(ServerConfig config) {
-        ServerConfig.Jwt jwt = config.jwt();
-        if (jwt == null || jwt.keysFile() == null) {
+    private void checkJwtKeys(ServerConfig.Jwt jwt) {
+        if (jwt.keysFile() == null) {
             return;
         }
         try {
             JwksSource.file(Objects.requireNonNull(jwt.keysFile())).fetch();
         } catch (IOException e) {
-            problems.add("authentication.jwt.jwks-file: " + FileErrors.describe(e));
+            problems.add(jwt.key() + ".jwks-file: " + FileErrors.describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

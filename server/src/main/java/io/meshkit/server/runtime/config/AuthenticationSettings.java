@@ -2,38 +2,27 @@ package io.meshkit.server.runtime.config;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import io.meshkit.domain.access.AccessChecks;
+import io.meshkit.domain.access.ExternalNames;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Declares the {@code authentication.jwt.*} settings, with which a node accepts JWTs from an external identity
- * provider, and validates their values.
+ * Declares the {@code authentication.*} settings, with which a node accepts JWTs from external identity
+ * providers, and validates their values.
  */
 public final class AuthenticationSettings {
 
     static final Section ALL = new Section();
 
-    public static final Setting<String> ISSUER = ALL.text("authentication.jwt.issuer", "")
-            .means("Issuer (iss claim) whose JWTs are accepted. Empty: JWT authentication is off. Use the same value"
-                    + " on every node.")
-            .hazard("anyone with the issuer's keys can act as any principal whose name begins with"
-                    + " authentication.jwt.prefix");
-    public static final Setting<String> AUDIENCE = ALL.text("authentication.jwt.audience", "")
-            .means("Audience that the aud claim must contain. Empty: cluster.id.")
-            .hazard("with a shared audience, tokens meant for other services are accepted here too")
-            .reloadable();
-    public static final Setting<Path> JWKS_FILE = ALL.path("authentication.jwt.jwks-file", "")
-            .means("JWK Set file with the issuer's public keys; set either this or jwks-url.");
-    public static final Setting<String> JWKS_URL = ALL.text("authentication.jwt.jwks-url", "")
-            .means("https URL of the issuer's JWK Set; set either this or jwks-file.");
-    public static final Setting<Path> JWKS_CA = ALL.path("authentication.jwt.jwks-ca", "")
-            .means("PEM file of the CAs that verify the server of jwks-url. Empty: the system's CAs.");
+    private static final IssuerSettings SINGLE =
+            IssuerSettings.declare(ALL, "authentication.jwt").withReloadableClaims();
     public static final Setting<Long> JWKS_REFRESH_INTERVAL_MS = ALL.number(
                     "authentication.jwt.jwks-refresh-interval-ms", "ms", 300_000, 1_000, 86_400_000)
             .means("How often the keys are refreshed. A token signed by an unknown key triggers a refresh, at most"
@@ -55,75 +44,130 @@ public final class AuthenticationSettings {
             .zeroMeans("none")
             .reloadable();
     public static final Setting<Integer> TOKEN_BYTES_MAX = ALL.integer(
-                    "authentication.jwt.token-bytes-max", "bytes", 8_192, 512, 65_536)
-            .means("Maximum size of a JWT.")
-            .reloadable();
-    public static final Setting<String> PRINCIPAL_CLAIM = ALL.text("authentication.jwt.principal-claim", "sub")
-            .means("The claim that names the principal.")
-            .reloadable();
-    public static final Setting<String> GROUPS_CLAIM = ALL.text("authentication.jwt.groups-claim", "groups")
-            .means("The claim that names the groups: a string or a list of strings.")
+                    "authentication.jwt.token-bytes-max", "bytes", 16_384, 512, 65_536)
+            .means("Maximum size of a JWT. The limit on headers follows it, but only at a restart.")
             .reloadable();
     public static final Setting<String> PREFIX = ALL.text("authentication.jwt.prefix", "jwt:")
-            .means("Prefix added to the principal and to each group, in bindings and in the audit history.")
+            .means("Prefix added to the principal and to each group from authentication.jwt.issuer.")
             .hazard("if other principals' names begin with it, the issuer can impersonate them")
             .reloadable();
 
+    private static final Setting<String> NAME = ALL.text("authentication.issuers[].name", null)
+            .means("Name of a further issuer. Its principals and groups have the prefix `jwt.NAME:`. The settings of"
+                    + " authentication.jwt that are not repeated here apply to all issuers.");
+    private static final IssuerSettings LISTED = IssuerSettings.declare(ALL, "authentication.issuers[]");
+    public static final Setting<String> SCOPES = ALL.text("authentication.sign-in.scopes", "")
+            .means("Scopes to request, comma-separated. Empty: those of profile, email, groups and offline_access"
+                    + " that the provider offers.");
+    public static final Setting<Boolean> CONSENT = ALL.toggle("authentication.sign-in.consent", true)
+            .means("Whether offline_access is requested with prompt=consent, as OpenID Connect requires. Turn it off"
+                    + " if only administrators may consent at your provider.");
+
+    private static final Pattern ISSUER_NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
+    private static final Set<String> LOOPBACK_HOSTS = Set.of("127.0.0.1", "[::1]", "localhost");
+
     private AuthenticationSettings() {}
 
-    /** Returns the JWT configuration, or null if no issuer is set. Invalid values are added to {@code problems}. */
-    static ServerConfig.@Nullable Jwt parse(ResolvedSettings values, List<String> problems) {
-        String issuer = values.get(ISSUER);
-        Path file = values.getOrNull(JWKS_FILE);
-        String url = values.get(JWKS_URL);
-        if (issuer.isEmpty()) {
-            if (file != null || !url.isEmpty()) {
-                // Keys are configured, but no issuer.
-                problems.add(
-                        "authentication.jwt.issuer is required when jwks-file or jwks-url is set; set it to the iss"
-                                + " claim of the tokens");
+    /** Returns the issuers whose JWTs are accepted. Invalid values are added to {@code problems}. */
+    static List<ServerConfig.Jwt> parse(ResolvedSettings values, List<String> problems) {
+        Set<JWSAlgorithm> algorithms = parseAlgorithms(values.get(ALGORITHMS), problems);
+        List<ServerConfig.Jwt> issuers = new ArrayList<>();
+        if (!values.get(SINGLE.issuer()).isEmpty()) {
+            String prefix = values.get(PREFIX);
+            // Append a sample character to test whether the prefix can begin a valid principal name.
+            if (!AccessChecks.isPrincipal(prefix + "x") || prefix.startsWith("spiffe:")) {
+                problems.add("authentication.jwt.prefix: '" + prefix
+                        + "' is not a valid prefix for principals: use letters, digits and . _ @ : / + = -, start"
+                        + " with a letter or digit, and avoid the reserved prefixes meshkit:, system: and spiffe:");
             }
-            return null;
+            issuers.add(issuer(values, SINGLE, 0, prefix, algorithms, problems));
+        } else if (Stream.of(SINGLE.jwksFile(), SINGLE.jwksUrl(), SINGLE.clientId())
+                .anyMatch(setting -> values.getOrNull(setting) != null)) {
+            problems.add("authentication.jwt.issuer is required when client-id, jwks-file or jwks-url is set; set it"
+                    + " to the iss claim of the tokens");
         }
-        if ((file == null) == url.isEmpty()) {
-            problems.add(
-                    file == null
-                            ? "authentication.jwt.jwks-file or authentication.jwt.jwks-url must be given, because"
-                                    + " authentication.jwt.issuer is set"
-                            : "authentication.jwt.jwks-file and authentication.jwt.jwks-url are both set; remove one");
+        issuers.addAll(values.list(NAME, index -> {
+            String name = values.get(NAME, index);
+            if (!ISSUER_NAME.matcher(name).matches()) {
+                problems.add("authentication.issuers[" + index + "].name: '" + name
+                        + "' is not valid: use 1 to 32 lower-case letters, digits or hyphens, starting with a letter");
+            }
+            return issuer(values, LISTED, index, ExternalNames.NAMED_ISSUER_PREFIX + name + ":", algorithms, problems);
+        }));
+        for (int i = 0; i < issuers.size(); i++) {
+            for (ServerConfig.Jwt earlier : issuers.subList(0, i)) {
+                checkDistinct(earlier, issuers.get(i), problems);
+            }
         }
-        if (!url.isEmpty() && !isHttps(url)) {
-            problems.add("authentication.jwt.jwks-url: '" + url + "' is not an https URL with a host");
+        return List.copyOf(issuers);
+    }
+
+    private static ServerConfig.Jwt issuer(
+            ResolvedSettings values,
+            IssuerSettings settings,
+            int index,
+            String prefix,
+            Set<JWSAlgorithm> algorithms,
+            List<String> problems) {
+        String key = settings.issuer().key().replace("[]", "[" + index + "]").replaceFirst("\\.issuer$", "");
+        String issuer = values.get(settings.issuer(), index);
+        String clientId = values.get(settings.clientId(), index);
+        String audience = values.get(settings.audience(), index);
+        Path file = values.getOrNull(settings.jwksFile(), index);
+        String url = values.get(settings.jwksUrl(), index);
+        if (file != null && !url.isEmpty()) {
+            problems.add(key + ".jwks-file and " + key + ".jwks-url are both set; remove one");
         }
-        String prefix = values.get(PREFIX);
-        // Append a sample character to test whether the prefix can begin a valid principal name.
-        if (!AccessChecks.isPrincipal(prefix + "x") || prefix.startsWith("spiffe:")) {
-            problems.add("authentication.jwt.prefix: '" + prefix
-                    + "' is not a valid prefix for principals: use letters, digits and . _ @ : / + = -, start"
-                    + " with a letter or digit, and avoid the reserved prefixes meshkit:, system: and spiffe:");
+        if (!url.isEmpty() && !isSecureUrl(url)) {
+            problems.add(key + ".jwks-url: '" + url + "' is not an https URL with a host");
         }
-        String audience = values.get(AUDIENCE);
+        boolean needsDiscovery = (file == null && url.isEmpty()) || !clientId.isEmpty();
+        if (needsDiscovery && !isSecureUrl(issuer)) {
+            problems.add(key + ".issuer: '" + issuer + "' is not an https URL with a host; correct it, or set"
+                    + " jwks-file or jwks-url and no client-id");
+        }
         return new ServerConfig.Jwt(
+                key,
                 new JwtRules(
                         issuer,
                         audience.isEmpty() ? values.get(NodeSettings.CLUSTER_ID) : audience,
-                        parseAlgorithms(values.get(ALGORITHMS), problems),
+                        clientId,
+                        algorithms,
                         values.get(CLOCK_SKEW_MS),
                         values.get(TOKEN_BYTES_MAX),
-                        values.get(PRINCIPAL_CLAIM),
-                        values.get(GROUPS_CLAIM),
+                        values.get(settings.principalClaim(), index),
+                        values.get(settings.groupsClaim(), index),
+                        List.of(values.get(settings.nameClaims(), index).strip().split("\\s*,\\s*", -1)),
                         prefix),
                 file,
-                url.isEmpty() || !isHttps(url) ? null : URI.create(url),
-                values.getOrNull(JWKS_CA),
-                values.get(JWKS_REFRESH_INTERVAL_MS),
-                values.get(JWKS_STALE_MAX_MS));
+                isSecureUrl(url) ? URI.create(url) : null,
+                values.getOrNull(settings.jwksCa(), index));
     }
 
-    private static boolean isHttps(String url) {
+    private static void checkDistinct(ServerConfig.Jwt earlier, ServerConfig.Jwt later, List<String> problems) {
+        JwtRules one = earlier.rules();
+        JwtRules other = later.rules();
+        String both = earlier.key() + " and " + later.key();
+        if (one.issuer().equals(other.issuer())) {
+            problems.add(both + " have the same issuer; remove one");
+        }
+        if (one.prefix().startsWith(other.prefix()) || other.prefix().startsWith(one.prefix())) {
+            problems.add(both + " could produce the same names, because their prefixes are " + one.prefix() + " and "
+                    + other.prefix() + "; change a name or the prefix");
+        }
+        if (!one.clientId().isEmpty() && !other.clientId().isEmpty()) {
+            problems.add(both + " both have a client-id, but people sign in at only one issuer; remove one");
+        }
+    }
+
+    /** Returns true for an https URL, and for an http URL on this machine. */
+    public static boolean isSecureUrl(String url) {
         try {
             URI uri = URI.create(url);
-            return "https".equals(uri.getScheme()) && uri.getHost() != null && uri.getUserInfo() == null;
+            return uri.getHost() != null
+                    && uri.getUserInfo() == null
+                    && ("https".equals(uri.getScheme())
+                            || ("http".equals(uri.getScheme()) && LOOPBACK_HOSTS.contains(uri.getHost())));
         } catch (IllegalArgumentException e) {
             return false;
         }

@@ -7,25 +7,29 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The conditions under which a node accepts a JWT, from the {@code authentication.jwt.*} settings.
+ * The conditions under which a node accepts the JWTs of one issuer.
  *
  * @param issuer the required {@code iss} claim
  * @param audience the value that the {@code aud} claim must contain
+ * @param clientId the audience of the tokens that people get by signing in, which is accepted too; may be empty
  * @param algorithms the accepted signature algorithms, all asymmetric
  * @param clockSkewMs the tolerated difference from the issuer's clock
  * @param tokenBytesMax the maximum size of a token
  * @param principalClaim the claim that names the principal
  * @param groupsClaim the claim that names the groups
+ * @param nameClaims the claims that may have a display name, in order of preference
  * @param prefix prepended to the principal and each group, so that the issuer cannot impersonate other principals
  */
 public record JwtRules(
         String issuer,
         String audience,
+        String clientId,
         Set<JWSAlgorithm> algorithms,
         long clockSkewMs,
         int tokenBytesMax,
         String principalClaim,
         String groupsClaim,
+        List<String> nameClaims,
         String prefix) {
     /**
      * All algorithms that can be configured. HMAC is excluded because it needs a shared secret, and {@code none}
@@ -36,6 +40,7 @@ public record JwtRules(
 
     public JwtRules {
         algorithms = Set.copyOf(algorithms);
+        nameClaims = List.copyOf(nameClaims);
         for (JWSAlgorithm algorithm : algorithms) {
             if (!ALGORITHMS.contains(algorithm.getName())) {
                 throw new IllegalArgumentException(algorithm + " is not one of " + ALGORITHMS);

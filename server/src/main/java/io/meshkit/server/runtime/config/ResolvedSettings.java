@@ -46,6 +46,10 @@ public final class ResolvedSettings {
         return raw(setting.key()).text().isEmpty() ? null : get(setting);
     }
 
+    <T> @Nullable T getOrNull(Setting<T> setting, int index) {
+        return raw(setting.key().replace("[]", "[" + index + "]")).text().isEmpty() ? null : get(setting, index);
+    }
+
     boolean isDefault(Setting<?> setting) {
         return raw(setting.key()).origin().equals(RawSetting.DEFAULT);
     }

@@ -54,7 +54,7 @@ public record ServerConfig(
         Log log,
         @Nullable Traces traces,
 
-        @Nullable Jwt jwt,
+        List<Jwt> jwtIssuers,
         Bootstrap bootstrap,
         @Nullable Tls replication,
 
@@ -131,17 +131,17 @@ public record ServerConfig(
             Path serverTrust) {}
 
     /**
-     * The issuer whose JWTs are accepted, and the source of its keys: either a file or a URL.
+     * An issuer whose JWTs are accepted, and the source of its keys: a file, a URL or else discovery.
      *
-     * @param ca the CAs that verify the URL's server, or null for the system's
+     * @param key where its settings are, such as {@code authentication.issuers[0]}
+     * @param ca the CAs that verify the issuer's servers, or null for the system's
      */
     public record Jwt(
+            String key,
             JwtRules rules,
             @Nullable Path keysFile,
             @Nullable URI keysUrl,
-            @Nullable Path ca,
-            long refreshIntervalMs,
-            long staleMaxMs) {}
+            @Nullable Path ca) {}
 
     public record Traces(URI endpoint, long sampledPerMillion) {}
 

@@ -3,9 +3,13 @@ package io.meshkit.server.security.access;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
 import io.grpc.Context;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.v1.Credential;
 import io.meshkit.v1.HeldRight;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +72,7 @@ public final class Revalidation {
      *
      * @return whether this is the first check or the caller's rights have changed. The stream must then check that they
      *     still cover the records that it sends.
-     * @throws io.meshkit.api.RegistryException FORBIDDEN
+     * @throws RegistryException FORBIDDEN
      */
     public boolean check() {
         long revision = access.revision();
@@ -76,6 +80,9 @@ public final class Revalidation {
         CheckResult previousCheck = lastCheck;
         if (previousCheck != null && previousCheck.isValid(revision, nowMs)) {
             return false;
+        }
+        if (previousCheck != null) {
+            endIfJwtExpired(previousCheck.grants().caller().credential(), nowMs);
         }
         Grants grants = authenticator.recheck(credentials, rule);
         List<HeldRight> heldRights = grants.heldRights(nowMs);
@@ -87,6 +94,16 @@ public final class Revalidation {
         }
         lastCheck = new CheckResult(revision, nowMs, untilMs, grants, heldRights);
         return previousCheck == null || !heldRights.equals(previousCheck.heldRights());
+    }
+
+    /** A long stream outlives many JWTs, and its client resumes it with the next one, so this is not audited. */
+    private static void endIfJwtExpired(Credential credential, long nowMs) {
+        if (credential.getMethod().equals(Caller.JWT_METHOD) && nowMs >= credential.getExpiresAtMs()) {
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "the caller lost access during the call: the JWT has expired",
+                    "Resume the call with a new token.");
+        }
     }
 
     /** Whether the caller could use the RPC on the record at the last {@link #check} that it passed. */

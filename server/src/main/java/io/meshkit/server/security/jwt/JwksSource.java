@@ -5,33 +5,16 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.omnirelay.transport.tls.TrustedCas;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.text.ParseException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +29,6 @@ public final class JwksSource {
     /** Smaller RSA keys are ignored. */
     static final int RSA_BITS_MIN = 2048;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
     private JwksSource() {}
 
     public static JwtKeys.Source file(Path file) {
@@ -58,39 +39,13 @@ public final class JwksSource {
         };
     }
 
-    /**
-     * Returns a source that follows no redirects and times out after 5 s.
-     *
-     * @param url an https URL
-     * @param ca a PEM file of the CAs that verify the server, or null for the system's
-     * @throws IOException if the PEM file cannot be used
-     */
-    public static JwtKeys.Source url(URI url, @Nullable Path ca) throws IOException {
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(TIMEOUT);
-        if (ca != null) {
-            builder.sslContext(sslContextTrusting(ca));
-        }
-        HttpClient client = builder.build();
-        HttpRequest request = HttpRequest.newBuilder(url)
-                .timeout(TIMEOUT)
-                .header("accept", "application/jwk-set+json, application/json")
-                .build();
-        return () -> {
-            CompletableFuture<HttpResponse<byte[]>> pendingResponse =
-                    client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), BYTES_MAX));
-            try {
-                HttpResponse<byte[]> response = pendingResponse.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-                if (response.statusCode() != 200) {
-                    throw new IOException(url + " returned HTTP status " + response.statusCode());
-                }
-                return parse(response.body(), url.toString());
-            } catch (ExecutionException e) {
-                throw new IOException(url + " cannot be read: " + e.getCause(), e);
-            } catch (TimeoutException e) {
-                pendingResponse.cancel(true);
-                throw new IOException(url + " did not answer within " + TIMEOUT.toSeconds() + " s", e);
-            }
-        };
+    public static JwtKeys.Source url(URI url, IssuerClient client) {
+        return () -> parse(client.get(url).getBytes(StandardCharsets.UTF_8), url.toString());
+    }
+
+    /** Returns a source that looks up the URL before each fetch, because the issuer may move its keys. */
+    public static JwtKeys.Source discovered(String issuer, IssuerClient client) {
+        return () -> url(client.discover(issuer).getJWKSetURI(), client).fetch();
     }
 
     /** Returns the public keys in the set that can verify signatures. */
@@ -152,24 +107,6 @@ public final class JwksSource {
                             || rsa.toRSAPublicKey().getModulus().bitLength() >= RSA_BITS_MIN);
         } catch (JOSEException | RuntimeException e) {
             return false;
-        }
-    }
-
-    private static SSLContext sslContextTrusting(Path ca) throws IOException {
-        try (InputStream in = new FileInputStream(ca.toFile())) {
-            List<X509Certificate> authorities = new ArrayList<>();
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                authorities.add((X509Certificate) certificate);
-            }
-            if (authorities.isEmpty()) {
-                throw new IOException(ca + " holds no certificate");
-            }
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {TrustedCas.of(authorities)}, null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IOException(ca + " cannot be used: " + e.getMessage(), e);
         }
     }
 }

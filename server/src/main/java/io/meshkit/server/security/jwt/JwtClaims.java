@@ -2,9 +2,9 @@ package io.meshkit.server.security.jwt;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.meshkit.domain.access.AccessChecks;
+import io.meshkit.domain.access.ExternalNames;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
-import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.options.Scope;
 import io.meshkit.server.runtime.config.JwtRules;
 import io.meshkit.server.security.access.AuthenticationProvider.RefusedException;
@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * groups and the widest access scope that it may use. Thread-safe.
  */
 final class JwtClaims {
-    static final String METHOD = "jwt";
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._:-]{1,128}");
     private static final String SCOPE_PREFIX = "mesh.";
 
@@ -42,7 +40,9 @@ final class JwtClaims {
     record ValidatedClaims(Caller caller, long notBeforeMs, long expiresAtMs) {
         void requireValidAt(long nowMs, long skewMs) throws RefusedException {
             if (nowMs >= expiresAtMs + skewMs) {
-                throw new RefusedException("the JWT has expired", "Get a new token from the issuer.");
+                throw new RefusedException(
+                        "the JWT has expired",
+                        "Get a new token from the issuer. If you have signed in, run: omnirelay login");
             }
             if (nowMs < notBeforeMs - skewMs) {
                 throw new RefusedException(
@@ -53,16 +53,13 @@ final class JwtClaims {
     }
 
     ValidatedClaims validate(JWTClaimsSet claims) throws RefusedException {
-        if (!rules.issuer().equals(claims.getIssuer())) {
-            throw new RefusedException(
-                    "the JWT is from another issuer",
-                    "Get a token whose iss claim matches the registry's authentication.jwt.issuer.");
-        }
-        if (!claims.getAudience().contains(rules.audience())) {
+        boolean isForClient =
+                !rules.clientId().isEmpty() && claims.getAudience().contains(rules.clientId());
+        if (!isForClient && !claims.getAudience().contains(rules.audience())) {
             throw new RefusedException(
                     "the JWT is for another audience",
-                    "Get a token whose aud claim contains the registry's authentication.jwt.audience, which defaults to"
-                            + " its cluster.id.");
+                    "Get a token whose aud claim contains the audience that the registry's settings have for its"
+                            + " issuer. The default is the registry's cluster.id.");
         }
         Date expiry = claims.getExpirationTime();
         if (expiry == null || expiry.getTime() <= 0) {
@@ -74,18 +71,20 @@ final class JwtClaims {
             throw new RefusedException(
                     "the JWT has no claim " + rules.principalClaim(),
                     "Get a token with that claim, which the registry uses as the principal name, or change"
-                            + " authentication.jwt.principal-claim.");
+                            + " the issuer's principal-claim in the registry's settings.");
         }
         if (principal.equals(rules.prefix()) || !AccessChecks.isPrincipal(principal)) {
             throw new RefusedException(
                     "the JWT's claim " + rules.principalClaim() + " is not a valid principal name",
-                    "The claim must have 1 to " + (256 - rules.prefix().length())
-                            + " characters (letters, digits and . _ @ : / + = -). To use another claim, change"
-                            + " authentication.jwt.principal-claim.");
+                    "The claim must have 1 to "
+                            + (ExternalNames.BYTES_MAX - rules.prefix().length())
+                            + " bytes of visible characters other than *. To use another claim, change the issuer's"
+                            + " principal-claim in the registry's settings.");
         }
         Credential credential = Credential.newBuilder()
-                .setMethod(METHOD)
+                .setMethod(Caller.JWT_METHOD)
                 .setId(id(claims))
+                .setDisplayName(displayName(claims))
                 .addAllGroups(groups(claims))
                 .setExpiresAtMs(saturatedAdd(expiry.getTime(), rules.clockSkewMs()))
                 .setScopeMax(scopeMax(claims))
@@ -104,19 +103,24 @@ final class JwtClaims {
         return id != null && ID.matcher(id).matches() ? id : "";
     }
 
-    /** Returns the token's groups, prefixed and sorted, omitting those that are not valid group names. */
-    private List<String> groups(JWTClaimsSet claims) throws RefusedException {
-        TreeSet<String> groups = new TreeSet<>();
-        stringsIn(claims.getClaim(rules.groupsClaim()))
+    /** Returns the token's groups, prefixed and sorted. Omits those that no binding could name. */
+    private List<String> groups(JWTClaimsSet claims) {
+        return stringsIn(claims.getClaim(rules.groupsClaim()))
                 .map(group -> rules.prefix() + group)
                 .filter(AccessChecks::isGroup)
-                .forEach(groups::add);
-        if (groups.size() > DomainLimits.GROUPS_MAX) {
-            throw new RefusedException(
-                    "the JWT lists " + groups.size() + " groups, but the limit is " + DomainLimits.GROUPS_MAX,
-                    "Configure the issuer to send only the groups that this registry uses.");
-        }
-        return List.copyOf(groups);
+                .distinct()
+                .sorted()
+                // Thousands of cached tokens can list the same hundreds of groups.
+                .map(String::intern)
+                .toList();
+    }
+
+    private String displayName(JWTClaimsSet claims) {
+        return rules.nameClaims().stream()
+                .map(name -> stringOrEmpty(claims.getClaim(name)).strip())
+                .filter(ExternalNames::isVisible)
+                .findFirst()
+                .orElse("");
     }
 
     /** Returns the widest registry scope that the token claims, or UNSPECIFIED (no limit) if it claims none. */

@@ -34,11 +34,13 @@ public final class JwtKeys implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JwtKeys.class);
 
+    private final String issuer;
     private final Source source;
     private final Supplier<Limits> limits;
     private final Counter successfulFetches;
     private final Counter failedFetches;
     private final Thread thread;
+    private volatile boolean hasFetched;
     private volatile List<JWK> keys = List.of();
     private volatile long fetchedNanos;
     private volatile long lastAttemptNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(REFETCH_INTERVAL_MS_MIN);
@@ -60,14 +62,18 @@ public final class JwtKeys implements AutoCloseable {
      */
     public record Limits(long refreshIntervalMs, long staleMaxMs) {}
 
-    public JwtKeys(Source source, Supplier<Limits> limits, MetricRegistry metrics) {
+    /** @param issuer the issuer's name in metrics and logs */
+    public JwtKeys(String issuer, Source source, Supplier<Limits> limits, MetricRegistry metrics) {
+        String label = "{issuer=\"" + issuer + "\"";
+        this.issuer = issuer;
         this.source = source;
         this.limits = limits;
-        this.successfulFetches = metrics.counter("meshkit_jwt_keys_fetched_total{result=\"ok\"}");
-        this.failedFetches = metrics.counter("meshkit_jwt_keys_fetched_total{result=\"failed\"}");
-        metrics.gauge("meshkit_jwt_keys", () -> (Gauge<Integer>) () -> current().size());
-        metrics.gauge(
-                "meshkit_jwt_keys_age_seconds", () -> (Gauge<Long>) () -> TimeUnit.NANOSECONDS.toSeconds(ageNanos()));
+        this.successfulFetches = metrics.counter("meshkit_jwt_keys_fetched_total" + label + ",result=\"ok\"}");
+        this.failedFetches = metrics.counter("meshkit_jwt_keys_fetched_total" + label + ",result=\"failed\"}");
+        metrics.gauge("meshkit_jwt_keys" + label + "}", () ->
+                (Gauge<Integer>) () -> current().size());
+        metrics.gauge("meshkit_jwt_keys_age_seconds" + label + "}", () ->
+                (Gauge<Long>) () -> TimeUnit.NANOSECONDS.toSeconds(ageNanos()));
         this.thread = Thread.ofPlatform().name("jwt-keys").daemon().unstarted(this::run);
     }
 
@@ -83,6 +89,12 @@ public final class JwtKeys implements AutoCloseable {
         }
         thread.start();
         return this;
+    }
+
+    /** Uses keys that were fetched before a restart, until a fetch succeeds or they are too old. */
+    void restore(List<JWK> savedKeys, long ageMs) {
+        fetchedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs);
+        keys = savedKeys;
     }
 
     /** Returns the currently valid keys. The same list instance is returned until they change. */
@@ -127,7 +139,7 @@ public final class JwtKeys implements AutoCloseable {
 
     private void run() {
         try {
-            boolean ok = keys.isEmpty() ? tryFetch() : true;
+            boolean ok = hasFetched || tryFetch();
             while (!closed) {
                 long pauseMax = ok ? Long.MAX_VALUE : FAILED_PAUSE_MS;
                 awaitNextFetch(() -> Math.min(pauseMax, limits.get().refreshIntervalMs()));
@@ -156,9 +168,10 @@ public final class JwtKeys implements AutoCloseable {
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.warn(
-                    "Failed to fetch the JWT issuer's keys; keeping {} cached keys: {}. Will retry; JWTs"
+                    "Failed to fetch the keys of the issuer {}; keeping {} cached keys: {}. Will retry; JWTs"
                             + " signed with any other key are refused meanwhile. If this repeats, check"
-                            + " authentication.jwt.jwks-url and jwks-ca, or jwks-file",
+                            + " its settings issuer, jwks-ca, jwks-url and jwks-file",
+                    issuer,
                     current().size(),
                     e.toString());
             return false;
@@ -185,9 +198,10 @@ public final class JwtKeys implements AutoCloseable {
             throw e;
         }
         fetchedNanos = lastAttemptNanos;
+        hasFetched = true;
         if (!fetchedKeys.equals(keys)) {
             keys = fetchedKeys;
-            LOG.info("Loaded {} keys of the JWT issuer", fetchedKeys.size());
+            LOG.info("Loaded {} keys of the issuer {}", fetchedKeys.size(), issuer);
         }
         successfulFetches.inc();
     }

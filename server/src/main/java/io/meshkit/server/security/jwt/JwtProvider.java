@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Authenticates bearer tokens that are JWTs of the configured external issuer. Verified tokens are cached by their hash
+ * Authenticates bearer tokens that are JWTs of the configured external issuers. Verified tokens are cached by their hash
  * until the keys or the rules change, so that not every call verifies the signature. Expiry is checked on every call.
  * Thread-safe.
  */
@@ -38,22 +38,29 @@ public final class JwtProvider implements AuthenticationProvider {
     /** The accepted values of the {@code typ} header. A token without that header is accepted too. */
     private static final Set<String> TYPES = Set.of("jwt", "at+jwt", "application/at+jwt");
 
-    private final Supplier<JwtRules> rulesSupplier;
-    private final JwtKeys keys;
+    private final List<TrustedIssuer> issuers;
     private final LongSupplier clockMs;
     private final DefaultJWSVerifierFactory verifiers = new DefaultJWSVerifierFactory();
-    private volatile TokenCache cache;
+    /** Verified tokens by their SHA-256. */
+    private final ConcurrentHashMap<ByteString, Verified> cache = new ConcurrentHashMap<>();
 
-    /** Cached tokens by their SHA-256, valid for these rules and keys only. */
-    private record TokenCache(
-            JwtRules rules, List<JWK> keys, ConcurrentHashMap<ByteString, JwtClaims.ValidatedClaims> tokens) {}
+    /** An issuer whose JWTs are accepted. Its rules can change while the node runs. */
+    public record TrustedIssuer(Supplier<JwtRules> rules, JwtKeys keys) {}
 
-    /** @param clockMs returns the current Unix time in milliseconds */
-    public JwtProvider(Supplier<JwtRules> rules, JwtKeys keys, LongSupplier clockMs) {
-        this.rulesSupplier = rules;
-        this.keys = keys;
+    /** The claims of a token, with the rules and keys that accepted it. */
+    private record Verified(TrustedIssuer issuer, JwtRules rules, List<JWK> keys, JwtClaims.ValidatedClaims claims) {
+        boolean isCurrent() {
+            return issuer.rules().get() == rules && issuer.keys().current() == keys;
+        }
+    }
+
+    /**
+     * @param issuers at least one, all with the same limit on a token's size
+     * @param clockMs returns the current Unix time in milliseconds
+     */
+    public JwtProvider(List<TrustedIssuer> issuers, LongSupplier clockMs) {
+        this.issuers = List.copyOf(issuers);
         this.clockMs = clockMs;
-        this.cache = new TokenCache(rules.get(), List.of(), new ConcurrentHashMap<>());
     }
 
     @Override
@@ -62,29 +69,23 @@ public final class JwtProvider implements AuthenticationProvider {
         if (!isJwt(text)) {
             return Optional.empty();
         }
-        JwtRules rules = rulesSupplier.get();
-        if (text.length() > rules.tokenBytesMax()) {
+        int bytesMax = issuers.getFirst().rules().get().tokenBytesMax();
+        if (text.length() > bytesMax) {
             throw new RefusedException(
-                    "the JWT has more than " + rules.tokenBytesMax() + " bytes",
+                    "the JWT has more than " + bytesMax + " bytes",
                     "Configure the issuer to include fewer claims, or raise authentication.jwt.token-bytes-max.");
         }
-        List<JWK> currentKeys = keys.current();
-        if (currentKeys.isEmpty()) {
-            keys.requestFetch();
-            throw new RefusedException(
-                    "this node has no current public keys of the JWT issuer",
-                    "Retry in a few seconds. If the error persists, check the node's log for failures to fetch the"
-                            + " keys.");
-        }
-        TokenCache tokenCache = currentCache(rules, currentKeys);
         ByteString hash = ByteString.copyFrom(Sha256.hash(text));
-        JwtClaims.ValidatedClaims claims = tokenCache.tokens().get(hash);
-        if (claims == null) {
-            claims = new JwtClaims(rules).validate(verify(text, rules, currentKeys));
-            tokenCache.tokens().put(hash, claims);
+        Verified verified = cache.get(hash);
+        if (verified == null || !verified.isCurrent()) {
+            verified = verify(parseSigned(text));
+            if (cache.size() >= CACHED_MAX) {
+                cache.clear();
+            }
+            cache.put(hash, verified);
         }
-        claims.requireValidAt(clockMs.getAsLong(), rules.clockSkewMs());
-        return Optional.of(claims.caller());
+        verified.claims().requireValidAt(clockMs.getAsLong(), verified.rules().clockSkewMs());
+        return Optional.of(verified.claims().caller());
     }
 
     /**
@@ -95,19 +96,30 @@ public final class JwtProvider implements AuthenticationProvider {
         return text.startsWith("ey") && text.indexOf('.') > 0;
     }
 
-    private TokenCache currentCache(JwtRules rules, List<JWK> currentKeys) {
-        TokenCache tokenCache = cache;
-        if (tokenCache.rules() != rules
-                || tokenCache.keys() != currentKeys
-                || tokenCache.tokens().size() >= CACHED_MAX) {
-            tokenCache = new TokenCache(rules, currentKeys, new ConcurrentHashMap<>());
-            cache = tokenCache;
+    /** The iss claim only selects the keys and rules. Nothing is believed until those keys verify the signature. */
+    private Verified verify(SignedJWT jwt) throws RefusedException {
+        JWTClaimsSet claims = claimsOf(jwt);
+        TrustedIssuer issuer = issuers.stream()
+                .filter(candidate -> candidate.rules().get().issuer().equals(claims.getIssuer()))
+                .findFirst()
+                .orElseThrow(() -> new RefusedException(
+                        "the JWT is from another issuer",
+                        "Get a token whose iss claim matches an issuer in the registry's authentication settings."));
+        JwtRules rules = issuer.rules().get();
+        List<JWK> currentKeys = issuer.keys().current();
+        if (currentKeys.isEmpty()) {
+            issuer.keys().requestFetch();
+            throw new RefusedException(
+                    "this node has no current public keys of the JWT issuer",
+                    "Retry in a few seconds. If the error persists, check the node's log for failures to fetch the"
+                            + " keys.");
         }
-        return tokenCache;
+        checkSignature(jwt, rules, issuer.keys(), currentKeys);
+        return new Verified(issuer, rules, currentKeys, new JwtClaims(rules).validate(claims));
     }
 
-    private JWTClaimsSet verify(String text, JwtRules rules, List<JWK> currentKeys) throws RefusedException {
-        SignedJWT jwt = parseSigned(text);
+    private void checkSignature(SignedJWT jwt, JwtRules rules, JwtKeys keys, List<JWK> currentKeys)
+            throws RefusedException {
         JWSHeader header = jwt.getHeader();
         // Accept only the signature algorithms that the configuration allows.
         if (!rules.algorithms().contains(header.getAlgorithm())) {
@@ -127,7 +139,7 @@ public final class JwtProvider implements AuthenticationProvider {
             if (matcher.matches(key)) {
                 hasMatchingKey = true;
                 if (verifies(jwt, key)) {
-                    return claimsOf(jwt);
+                    return;
                 }
             }
         }
@@ -136,8 +148,7 @@ public final class JwtProvider implements AuthenticationProvider {
             throw new RefusedException(
                     "the JWT is signed by a key that is not in the issuer's key set",
                     "If the issuer has just rotated its keys, retry in a few seconds. Otherwise get a new token, and"
-                            + " check that the registry's authentication.jwt.jwks-url or jwks-file has that issuer's"
-                            + " keys.");
+                            + " check that a jwks-url or jwks-file in the registry's settings has that issuer's keys.");
         }
         throw new RefusedException("the JWT's signature is not valid", "Get a new token from the issuer.");
     }
@@ -162,7 +173,7 @@ public final class JwtProvider implements AuthenticationProvider {
         JWTClaimsSet claims;
         try {
             claims = jwt.getJWTClaimsSet();
-        } catch (ParseException e) {
+        } catch (ParseException | RuntimeException e) {
             throw malformed();
         }
         if (claims == null) {

@@ -2,6 +2,7 @@
 
 import {inWords} from './activities.js';
 import {can} from './rights.js';
+import {refreshIfDue} from './signin.js';
 
 /** Where the node's paths begin: a proxy may serve the page below a path of its own. */
 const BASE = new URL('..', import.meta.url);
@@ -48,8 +49,11 @@ export function useToken(token) {
 export const hasToken = () => sessionStorage.getItem(KEY) !== null;
 
 /** @returns the response, whose status is good */
-export async function request(method, path, {headers = {}, body, signal = AbortSignal.timeout(TIMEOUT_MS)} = {}) {
-  const token = sessionStorage.getItem(KEY);
+export async function request(method, path, {headers = {}, body, isAnonymous = false, signal = AbortSignal.timeout(TIMEOUT_MS)} = {}) {
+  if (!isAnonymous) {
+    await refreshIfDue();
+  }
+  const token = isAnonymous ? null : sessionStorage.getItem(KEY);
   const response = await fetch(new URL(path, BASE), {
     method,
     signal,

@@ -13,6 +13,7 @@ import {canAll, hasView, useRights} from './rights.js';
 import {isPast} from './rows.js';
 import {canSearch, openSearch, searchDialog} from './search.js';
 import {drawBy, place, redraw, state} from './shell.js';
+import {finishSignIn, offersSignIn, signOut, startSignIn} from './signin.js';
 import {useClusters} from './signs.js';
 
 const POLL_MS = 3000;
@@ -24,6 +25,8 @@ let me = null;
 let principal = null;
 let trouble = null;
 let isTokenMalformed = false;
+let canSignIn = false;
+let signInProblem = null;
 /** A viewer who may not read the health of the quorum notices only that calls fail. */
 let isCutOff = false;
 let live = null;
@@ -70,8 +73,9 @@ async function enter() {
   } catch (problem) {
     stopHealth();
     closeView();
-    trouble = problem;
     me = null;
+    canSignIn = problem.asksForToken && await offersSignIn();
+    trouble = problem;
   }
   redraw();
 }
@@ -132,7 +136,7 @@ const frame = (view, content) => html`
       ${region()}
       ${connection()}
       ${live.revision ? html`<span class="revision" title="The number of the registry's latest change">Revision ${count(live.revision)}</span>` : ''}
-      <span class="me" title=${me.principal}>${who(me.principal)}</span>
+      <span class="me" title=${me.principal}>${me.displayName ?? who(me.principal)}</span>
       ${hasToken() ? html`<button type="button" @click=${leave}>Log out</button>` : ''}
     </div>
   </header>
@@ -151,9 +155,11 @@ const login = () => html`
   <main class="login">
     <h1>MeshKit</h1>
     ${trouble.asksForToken ? html`
+      ${canSignIn ? html`<p><button type="button" class="main" @click=${() => startSignIn().catch(signInFailed)}>Sign in with your company account</button></p>` : ''}
+      ${signInProblem ? html`<p class="problem" role="alert">${signInProblem.message}</p><p>${signInProblem.hint}</p>` : ''}
       <form @submit=${submit}>
-        <label>Bearer token <input type="password" name="token" required autofocus autocomplete="off" spellcheck="false"></label>
-        <button type="submit" class="main">Open</button>
+        <label>Bearer token <input type="password" name="token" required ?autofocus=${!canSignIn} autocomplete="off" spellcheck="false"></label>
+        <button type="submit" class=${canSignIn ? '' : 'main'}>Open</button>
       </form>
       ${isTokenMalformed || hasToken() ? html`<p class="problem" role="alert">${isTokenMalformed
         ? 'This is not a token. Paste it again, without quotes, spaces or other text around it.' : trouble.message}</p>` : ''}
@@ -165,20 +171,31 @@ const login = () => html`
       ${hasToken() ? html`<button type="button" @click=${leave}>Log out</button>` : ''}`}
   </main>`;
 
-function submit(event) {
+function signInFailed(problem) {
+  signInProblem = problem;
+  redraw();
+}
+
+async function submit(event) {
   event.preventDefault();
   const token = new FormData(event.target).get('token').trim();
   isTokenMalformed = !isToken(token);
   if (isTokenMalformed) {
     redraw();
   } else {
+    await signOut();
     useToken(token);
     enter();
   }
 }
 
-function leave() {
-  useToken('');
+async function leave() {
+  // Revoking can take seconds, during which the page must show nothing and call nothing.
+  me = null;
+  root.remove();
+  stopHealth();
+  live?.stop();
+  await signOut();
   forgetAll();
 }
 
@@ -230,4 +247,4 @@ addEventListener('resize', redraw);
 addEventListener('scroll', () => isPast() && redraw(), {passive: true});
 // Limited or refused watches do not report every change that a view shows.
 setInterval(() => me && (!canAll('Watch') || live.state === 'refused') && !document.hidden && followRights(), POLL_MS);
-enter();
+finishSignIn().catch(signInFailed).then(enter);

@@ -76,6 +76,12 @@ export function who(principal = '') {
   return name;
 }
 
+/** A person's display name. It never takes the place of another principal's name in a filter. */
+export function named(principal, name) {
+  principals.set(name, principals.get(name) ?? principal);
+  return name;
+}
+
 /** The principal that a typed name stands for, which may be a short one. */
 export const principalOf = typed => principals.get(typed) ?? (/^[^:]+\//.test(typed) ? trustDomain + typed : typed);
 

@@ -1,7 +1,7 @@
 // Audit entries as sentences: who did what to which record.
 
 import {activities, wordsOfVerb} from './activities.js';
-import {count, plural, who} from './format.js';
+import {count, named, plural, who} from './format.js';
 
 const NOUNS = {config: 'config document', config_purge: 'config document', leadership: 'lock', binding: 'role binding', approval: 'approval request', namespace_quota: 'quota'};
 
@@ -116,5 +116,5 @@ export function sentence(entry) {
   if (denied.length > 0) {
     return `${refusal(denied[0])}${denied.length > 1 ? `, and ${plural(denied.length - 1, 'other attempt was', 'other attempts were')} refused` : ''}`;
   }
-  return `${actorOf(entry.actor)} ${phrase(entry)}`;
+  return `${entry.actorName ? named(entry.actor, entry.actorName) : actorOf(entry.actor)} ${phrase(entry)}`;
 }

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -82,15 +83,17 @@ class ServerConfigTest {
 
     @Test
     void load_jwt_isOffUntilAnIssuerIsNamed_andIsForThisQuorumAlone() throws Exception {
-        assertThat(load(ConfigFiles.MINIMAL).jwt()).isNull();
-        ServerConfig.Jwt jwt =
-                load(jwt("issuer: https://i.test, jwks-file: keys.json")).jwt();
+        assertThat(load(ConfigFiles.MINIMAL).jwtIssuers()).isEmpty();
+        ServerConfig.Jwt jwt = load(jwt("issuer: https://i.test, jwks-file: keys.json"))
+                .jwtIssuers()
+                .getFirst();
         assertThat(jwt.rules().audience()).isEqualTo("6f1c2a3e-9a77-4c8e-a1c5-0d2b6f7e8a90");
         assertThat(jwt.rules().prefix()).isEqualTo("jwt:");
         assertThat(jwt.rules().algorithms()).hasSize(3);
         assertThat(jwt.keysFile()).isEqualTo(directory.resolve("keys.json"));
         assertThat(load(jwt("issuer: i, audience: x, jwks-url: \"https://i.test/keys\""))
-                        .jwt()
+                        .jwtIssuers()
+                        .getFirst()
                         .rules()
                         .audience())
                 .isEqualTo("x");
@@ -101,6 +104,9 @@ class ServerConfigTest {
             strings = {
                 "jwks-file: keys.json",
                 "issuer: i",
+                "client-id: c",
+                "issuer: \"http://i.test\"",
+                "issuer: i, jwks-file: k, client-id: c",
                 "issuer: i, jwks-file: k, jwks-url: \"https://i.test/keys\"",
                 "issuer: i, jwks-url: \"http://i.test/keys\"",
                 "issuer: i, jwks-url: \"https:///keys\"",
@@ -115,6 +121,23 @@ class ServerConfigTest {
     void load_jwtThatDoesNotFit_isRefused(String settings) {
         assertThat(catchThrowableOfType(ConfigException.class, () -> load(jwt(settings))))
                 .hasMessageContaining("authentication.jwt.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            prefix: "jwt."   | {name: ci, issuer: "https://b.test"}               | could produce the same names
+            prefix: "jwt.ci:x" | {name: ci, issuer: "https://b.test"}             | could produce the same names
+            client-id: c     | {name: ci, issuer: "https://b.test", client-id: d} | only one issuer
+            audience: x      | {name: ci, issuer: "https://a.test"}               | the same issuer
+            audience: x      | {name: "ci:x", issuer: "https://b.test"}           | issuers[0].name
+            audience: x      | {name: ci}                                         | issuers[0].issuer: must be given
+            audience: x      | {name: c, issuer: "https://b.test"}, {name: c, issuer: "https://c.test"} | same names
+            """)
+    void load_issuersThatCouldBeConfused_areRefused(String single, String listed, String problem) {
+        String yaml = ConfigFiles.MINIMAL
+                + "authentication: {jwt: {issuer: \"https://a.test\", %s}, issuers: [%s]}\n".formatted(single, listed);
+        assertThat(catchThrowableOfType(ConfigException.class, () -> load(yaml)))
+                .hasMessageContaining(problem);
     }
 
     @Test

@@ -156,7 +156,7 @@ class JwksSourceTest {
         URI url = serve(
                 authority,
                 exchange -> answer(exchange, 200, current.getFirst().jwks().getBytes(StandardCharsets.UTF_8)));
-        JwtKeys.Source source = JwksSource.url(url, ca(authority));
+        JwtKeys.Source source = JwksSource.url(url, new IssuerClient(ca(authority)));
         assertThat(source.fetch()).isEqualTo(ISSUER.publicKeys());
         current.set(0, new Issuer("a", "next", 0));
         assertThat(source.fetch()).isEqualTo(current.getFirst().publicKeys());
@@ -168,7 +168,8 @@ class JwksSourceTest {
                 CertificateAuthority.create("somebody", DAY),
                 exchange -> answer(exchange, 200, ISSUER.jwks().getBytes(StandardCharsets.UTF_8)));
         Path other = ca(CertificateAuthority.create("issuer", DAY));
-        assertThatThrownBy(() -> JwksSource.url(url, other).fetch()).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> JwksSource.url(url, new IssuerClient(other)).fetch())
+                .isInstanceOf(IOException.class);
     }
 
     @Test
@@ -179,7 +180,7 @@ class JwksSourceTest {
             exchange.getResponseHeaders().set("location", "/jwks");
             answer(exchange, status.getFirst(), new byte[status.getFirst() == 200 ? JwksSource.BYTES_MAX + 1 : 0]);
         });
-        JwtKeys.Source source = JwksSource.url(url, ca(authority));
+        JwtKeys.Source source = JwksSource.url(url, new IssuerClient(ca(authority)));
         assertThatThrownBy(source::fetch).hasMessageContaining("HTTP status 302");
         status.set(0, 500);
         assertThatThrownBy(source::fetch).hasMessageContaining("HTTP status 500");
@@ -190,7 +191,7 @@ class JwksSourceTest {
     @Test
     void url_caThatIsNone_isRefusedAtTheStart() throws Exception {
         Path none = Files.writeString(directory.resolve("none.pem"), "");
-        assertThatThrownBy(() -> JwksSource.url(URI.create("https://127.0.0.1/jwks"), none))
+        assertThatThrownBy(() -> JwksSource.url(URI.create("https://127.0.0.1/jwks"), new IssuerClient(none)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none.pem");
     }

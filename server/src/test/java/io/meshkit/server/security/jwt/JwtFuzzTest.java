@@ -31,15 +31,18 @@ public final class JwtFuzzTest extends FuzzTargets {
         JwtRules rules = new JwtRules(
                 Issuer.NAME,
                 "registry",
+                "",
                 Set.of(JWSAlgorithm.RS256, JWSAlgorithm.ES256),
                 0,
                 4_096,
                 "sub",
                 "groups",
+                List.of("email"),
                 "jwt:");
-        keys = new JwtKeys(issuer::publicKeys, () -> new JwtKeys.Limits(3_600_000, 0), new MetricRegistry())
+        keys = new JwtKeys("jwt", issuer::publicKeys, () -> new JwtKeys.Limits(3_600_000, 0), new MetricRegistry())
                 .start(true);
-        JwtProvider provider = new JwtProvider(() -> rules, keys, () -> Issuer.NOW_MS);
+        JwtProvider provider =
+                new JwtProvider(List.of(new JwtProvider.TrustedIssuer(() -> rules, keys)), () -> Issuer.NOW_MS);
         JWTClaimsSet claims = issuer.claims(builder -> builder.claim("groups", List.of("admins")));
         String token = issuer.ecToken(claims);
         return List.of(

@@ -7,10 +7,12 @@ import com.codahale.metrics.MetricRegistry;
 import com.nimbusds.jose.jwk.JWK;
 import io.meshkit.testing.Await;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class JwtKeysTest {
     private static final List<JWK> FIRST = new Issuer("a", "first", 0).publicKeys();
@@ -30,7 +32,7 @@ class JwtKeysTest {
     }
 
     private JwtKeys keys(long refreshMs, long staleMs) {
-        return new JwtKeys(this::fetch, () -> new JwtKeys.Limits(refreshMs, staleMs), metrics);
+        return new JwtKeys("jwt", this::fetch, () -> new JwtKeys.Limits(refreshMs, staleMs), metrics);
     }
 
     @Test
@@ -43,13 +45,31 @@ class JwtKeysTest {
     }
 
     @Test
+    void restart_savedKeysCount_untilTheyAreStaleOrReplaced(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("keys.json");
+        new SavedKeys(this::fetch, file, () -> 0).fetch();
+        SavedKeys twoHoursLater = new SavedKeys(this::fetch, file, () -> 2 * 3_600_000);
+        try (JwtKeys strict = keys(3_600_000, 3_600_000);
+                JwtKeys lenient = keys(3_600_000, 3 * 3_600_000)) {
+            twoHoursLater.restoreInto(strict);
+            twoHoursLater.restoreInto(lenient);
+            assertThat(strict.current()).isEmpty();
+            assertThat(lenient.current()).isEqualTo(FIRST);
+
+            published = SECOND;
+            lenient.start(false);
+            Await.until(() -> lenient.current().equals(SECOND));
+        }
+    }
+
+    @Test
     void sourceAway_lastKeysCountOn_andItsReturnIsSeen() throws Exception {
         try (JwtKeys keys = keys(10, 0).start(true)) {
             published = List.of();
             int before = fetches.get();
             Await.until(() -> fetches.get() > before + 2);
             assertThat(keys.current()).isEqualTo(FIRST);
-            assertThat(metrics.counter("meshkit_jwt_keys_fetched_total{result=\"failed\"}")
+            assertThat(metrics.counter("meshkit_jwt_keys_fetched_total{issuer=\"jwt\",result=\"failed\"}")
                             .getCount())
                     .isPositive();
             published = SECOND;
@@ -70,7 +90,7 @@ class JwtKeysTest {
         published = List.of();
         assertThatThrownBy(() -> keys(10, 0).start(true)).isInstanceOf(IOException.class);
         try (JwtKeys keys =
-                new JwtKeys(this::fetch, () -> new JwtKeys.Limits(10, 0), new MetricRegistry()).start(false)) {
+                new JwtKeys("jwt", this::fetch, () -> new JwtKeys.Limits(10, 0), new MetricRegistry()).start(false)) {
             Await.until(() -> fetches.get() > 1);
             assertThat(keys.current()).isEmpty();
             published = FIRST;
@@ -85,7 +105,7 @@ class JwtKeysTest {
             turns.acquire();
             return fetch();
         };
-        try (JwtKeys keys = new JwtKeys(slow, () -> new JwtKeys.Limits(3_600_000, 0), metrics)) {
+        try (JwtKeys keys = new JwtKeys("jwt", slow, () -> new JwtKeys.Limits(3_600_000, 0), metrics)) {
             keys.requestFetch();
             keys.start(false);
             assertThat(keys.awaitRequestedFetch(1)).isFalse();

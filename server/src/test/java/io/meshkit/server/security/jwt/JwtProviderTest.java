@@ -44,7 +44,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,16 +67,18 @@ class JwtProviderTest {
 
     @BeforeEach
     void start() throws Exception {
-        keys = new JwtKeys(ISSUER::publicKeys, () -> new JwtKeys.Limits(3_600_000, 0), new MetricRegistry())
+        keys = new JwtKeys("jwt", ISSUER::publicKeys, () -> new JwtKeys.Limits(3_600_000, 0), new MetricRegistry())
                 .start(true);
         JwtRules rules = new JwtRules(
                 Issuer.NAME,
                 AUDIENCE,
+                "meshkit",
                 Set.of(JWSAlgorithm.RS256, JWSAlgorithm.ES256),
                 SKEW_MS,
                 BYTES_MAX,
                 "sub",
                 "groups",
+                List.of("email", "name"),
                 "jwt:");
         AccessState access = TestAccess.state(replica);
         replica.listen(access);
@@ -98,7 +99,7 @@ class JwtProviderTest {
                 "seed"));
         authenticator = new Authenticator(
                 List.of(
-                        new JwtProvider(() -> rules, keys, nowMs::get),
+                        new JwtProvider(List.of(new JwtProvider.TrustedIssuer(() -> rules, keys)), nowMs::get),
                         new TokenProvider(access, TestAccess.uses()),
                         new MtlsProvider(null, NodeClock.system())),
                 access,
@@ -148,12 +149,20 @@ class JwtProviderTest {
         assertThat(refusal(ISSUER.token(claims -> {}), Scope.SCOPE_ADMIN).code())
                 .isEqualTo(ErrorCode.FORBIDDEN);
         Consumer<JWTClaimsSet.Builder> admins =
-                claims -> claims.claim("groups", List.of("b", "admins", "b", "no group"));
+                claims -> claims.claim("groups", List.of("b", "admins", "b", "no\ngroup"));
         Principal admin = principal(ISSUER.token(admins), Scope.SCOPE_ADMIN);
         assertThat(admin.caller().credential().getGroupsList()).containsExactly("jwt:admins", "jwt:b");
         assertThat(principal(ISSUER.token(claims -> claims.claim("groups", "admins")), Scope.SCOPE_ADMIN)
                         .name())
                 .isEqualTo("jwt:alice");
+    }
+
+    @Test
+    void authenticate_tokenForTheClient_hasItsFirstUsableNameClaim() {
+        String token = ISSUER.token(
+                claims -> claims.audience("meshkit").claim("email", "\u001b[2J").claim("name", "Alice Müller"));
+        assertThat(principal(token, Scope.SCOPE_READ).caller().credential().getDisplayName())
+                .isEqualTo("Alice Müller");
     }
 
     @Test
@@ -313,7 +322,9 @@ class JwtProviderTest {
                 Arguments.of("no issuer", ISSUER.token(c -> c.issuer(null)), "another issuer"),
                 Arguments.of("no subject", ISSUER.token(c -> c.subject(null)), "has no claim sub"),
                 Arguments.of(
-                        "subject with spaces", ISSUER.token(c -> c.subject("alice root")), "not a valid principal"),
+                        "subject that reverses the text",
+                        ISSUER.token(c -> c.subject("alice\u202e")),
+                        "not a valid principal"),
                 Arguments.of(
                         "subject that is no text",
                         ISSUER.token(c -> c.claim("sub", Map.of("a", "b"))),
@@ -323,16 +334,10 @@ class JwtProviderTest {
                         ISSUER.token(c -> c.subject("a".repeat(256))),
                         "not a valid principal"),
                 Arguments.of(
-                        "too many groups",
-                        ISSUER.token(c -> c.claim(
-                                "groups",
-                                IntStream.range(0, 40).mapToObj(i -> "g" + i).toList())),
-                        "40 groups"),
-                Arguments.of(
                         "oversized", ISSUER.token(c -> c.claim("x", "y".repeat(BYTES_MAX))), "more than 4096 bytes"),
                 Arguments.of("deep", header("{\"alg\":" + "[".repeat(2_500)) + ".e30.AA", "not a well-formed"),
                 Arguments.of("encrypted", encrypted.serialize(), "is encrypted"),
-                Arguments.of("claims that are no JSON", changed(good, 1, header("no json")), "signature"),
+                Arguments.of("claims that are no JSON", changed(good, 1, header("no json")), "not a well-formed"),
                 Arguments.of("two parts", "eyJhbGciOiJSUzI1NiJ9.e30", "not a well-formed"),
                 Arguments.of("not base64", "ey$$.ey$$.$$", "not a well-formed"));
     }
