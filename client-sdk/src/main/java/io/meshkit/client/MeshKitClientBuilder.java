@@ -62,7 +62,7 @@ public final class MeshKitClientBuilder {
      * Authenticates with a bearer token.
      *
      * @param token called before every attempt, so that the token can rotate; should be fast, and must be thread-safe.
-     *     While it blocks or throws, keep-alives, watches and retries use the last token
+     *     While it blocks or throws, keep-alives, watches and retries use the last token, unless it is an expired JWT
      */
     public MeshKitClientBuilder bearerToken(Supplier<String> token) {
         this.token = token == null ? null : Registered.here(token);

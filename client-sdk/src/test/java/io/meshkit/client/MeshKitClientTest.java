@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Message;
@@ -28,10 +29,13 @@ import io.meshkit.v1.ReadInfo;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
 import io.meshkit.v1.WhoAmIResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Order(1)
@@ -421,6 +426,23 @@ class MeshKitClientTest {
             client.call(CORDON, CORDON_A);
         }
         assertThat(node.authorizations()).containsExactly("Bearer t1", "Bearer t2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99999999999, 2", "1, 1"})
+    void retry_whileTheSupplierFails_usesTheLastJwtUnlessItHasExpired(long expiry, int attempts) {
+        FakeNode node = node("node-1").on(CORDON, first(1, failure(ErrorCode.NO_LEADER), CORDONED));
+        byte[] claims = ("{\"exp\":" + expiry + "}").getBytes(StandardCharsets.UTF_8);
+        Iterator<String> onlyToken = List.of("e30." + Base64.getUrlEncoder().encodeToString(claims) + ".AA")
+                .iterator();
+        try (MeshKitClient client = MeshKitClient.builder()
+                .endpoint(node.endpoint())
+                .ca(tls.ca())
+                .bearerToken(onlyToken::next)
+                .build()) {
+            var unused = catchThrowable(() -> client.call(CORDON, CORDON_A));
+        }
+        assertThat(node.authorizations()).hasSize(attempts);
     }
 
     @Test

@@ -8,17 +8,22 @@ import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.client.internal.threads.ApplicationCode.Registered;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.threads.Scheduler;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gets the bearer token for each attempt from the application's supplier. The first attempt of an application's call
  * runs the supplier on the caller's thread, and fails if it does. All other attempts run it on another thread, and use
- * the last token if it fails or is slow, so that the supplier cannot stop keep-alives and watches. Thread-safe.
+ * the last token if it fails or is slow, so that the supplier cannot stop keep-alives and watches. An expired JWT
+ * is never used in this way, because a watch would end at its refusal. Thread-safe.
  */
 public final class BearerTokens {
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -34,7 +39,22 @@ public final class BearerTokens {
 
     private static final int THREADS_MAX = 4;
 
-    private record Token(String text, long fetchedNanos) {}
+    private static final Pattern JWT_EXPIRY = Pattern.compile("\"exp\"\\s*:\\s*(\\d{1,12})");
+
+    private record Token(String text, long fetchedNanos) {
+        boolean isExpiredJwt() {
+            String[] parts = text.split("\\.", -1);
+            try {
+                Matcher expiry = JWT_EXPIRY.matcher(
+                        parts.length == 3
+                                ? new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8)
+                                : "");
+                return expiry.find() && Long.parseLong(expiry.group(1)) * 1000 <= System.currentTimeMillis();
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
+        }
+    }
 
     private final @Nullable Supplier<String> supplier;
     private final @Nullable Callback callback;
@@ -141,7 +161,7 @@ public final class BearerTokens {
 
     private void completeWithLast(CompletableFuture<String> result) {
         Token token = last;
-        if (token != null) {
+        if (token != null && !result.isDone() && !token.isExpiredJwt()) {
             result.complete(token.text());
         }
     }
