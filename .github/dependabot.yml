@@ -8,6 +8,11 @@ updates:
       actions:
         patterns: ["*"]
 
+  - package-ecosystem: npm
+    directory: /cli/src/test/oidc-provider
+    schedule:
+      interval: monthly
+
   - package-ecosystem: maven
     directory: /
     schedule:

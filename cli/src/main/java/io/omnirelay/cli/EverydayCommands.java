@@ -12,7 +12,7 @@ final class EverydayCommands {
 
     /** The other everyday commands, by the name of their group. */
     private static final Map<String, String> OTHERS = Map.of(
-            "omnirelay", "quorum mesh context console doctor top",
+            "omnirelay", "quorum mesh login logout context console doctor top",
             "quorum", "up status logs down restart members",
             "mesh",
                     "peers services run config shards lock leaders clusters access whoami audit events apply diff"

@@ -6,6 +6,8 @@ import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.console.ConsoleCommand;
 import io.omnirelay.cli.context.BuildVersion;
 import io.omnirelay.cli.context.ContextCommand;
+import io.omnirelay.cli.context.LoginCommand;
+import io.omnirelay.cli.context.LogoutCommand;
 import io.omnirelay.cli.context.VersionCommand;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.records.NameSuggestion;
@@ -102,6 +104,8 @@ public final class Main implements HelpPageWriter {
                         ProbeCommand.class,
                         ConsoleCommand.class,
                         ContextCommand.class,
+                        LoginCommand.class,
+                        LogoutCommand.class,
                         VersionCommand.class,
                         CompletionCommand.class,
                         ServerCommand.class));
@@ -257,6 +261,12 @@ public final class Main implements HelpPageWriter {
                 }
                 if (type == ConsoleCommand.class) {
                     return type.cast(new ConsoleCommand(streams));
+                }
+                if (type == LoginCommand.class) {
+                    return type.cast(new LoginCommand(streams));
+                }
+                if (type == LogoutCommand.class) {
+                    return type.cast(new LogoutCommand(streams));
                 }
                 if (type == ServerCommand.class) {
                     return type.cast(new ServerCommand(streams));

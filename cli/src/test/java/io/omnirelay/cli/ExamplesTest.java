@@ -25,6 +25,7 @@ class ExamplesTest extends GrantedCredentials {
             "quorum down", "It stops processes, and the node of this test has none.",
             "quorum logs", "The node of this test writes no log file.",
             "doctor", "Its exit code depends on the machine.",
+            "login", "It needs a provider and a browser.",
             "console", "It opens a browser or a fixed port, and runs until Ctrl-C.",
             "mesh config sync shop --exec", "It calls systemd, and runs until Ctrl-C.",
             "mesh config copy", "It needs the revision that a diff has shown, and a second registry.",

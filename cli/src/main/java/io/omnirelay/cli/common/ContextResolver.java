@@ -180,7 +180,8 @@ public record ContextResolver(Path clientYaml, Source source) {
         if (context.source() != Source.DEFAULT) {
             return "Specify the client.yaml of a quorum, or its directory, or a name from omnirelay context list.";
         }
-        String selection = "with --context or " + VARIABLE + ".";
+        String selection = "with --context or " + VARIABLE
+                + ". To sign in instead, run: omnirelay login --server HOST:PORT --ca FILE";
         return Installation.ofProcess().hasServer()
                 ? "Start one with `omnirelay quorum up`, or select one " + selection
                 : "Request a client.yaml from the registry's administrator, and select it " + selection;

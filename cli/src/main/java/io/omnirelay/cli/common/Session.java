@@ -16,6 +16,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.signin.SignIn;
 import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -107,7 +108,7 @@ public final class Session implements AutoCloseable {
             boolean followsPrimary) {
         ContextResolver resolver = ContextResolver.resolve(contextName, streams);
         ClientContext context = load(resolver.requireReadable());
-        requireReadableToken(context);
+        SignIn.of(context).ifPresentOrElse(SignIn::refreshIfDue, () -> requireReadableToken(context));
         // Tells the user which quorum is used if no option or environment variable selected it.
         resolver.noteImplicitSelection(streams);
         // If client.yaml names both a certificate and a token, print the SDK's warning as a note instead of logging it.
@@ -219,7 +220,7 @@ public final class Session implements AutoCloseable {
             CallSettings settings,
             ClientContext context,
             boolean followsPrimary) {
-        MeshKitClientBuilder builder = context.toBuilder()
+        MeshKitClientBuilder builder = SignIn.clientBuilder(context)
                 .settings(settings)
                 .followPrimary(followsPrimary)
                 .observer(new ClientObserver() {
@@ -247,7 +248,7 @@ public final class Session implements AutoCloseable {
 
     /** Returns a client for the same nodes that uses only this transport. The caller closes it. */
     public MeshKitClient clientWithTransport(TransportMode transport) {
-        return context.toBuilder()
+        return SignIn.clientBuilder(context)
                 .settings(settings)
                 .followPrimary(false)
                 .transport(transport)

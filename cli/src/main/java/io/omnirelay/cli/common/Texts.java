@@ -41,4 +41,9 @@ public final class Texts {
             record.setField(record.getDescriptorForType().findFieldByName(field), values);
         }
     }
+
+    /** Shows the principal too, because people can often choose their display name. */
+    public static String actor(String principal, String displayName) {
+        return displayName.isEmpty() ? principal : displayName + " (" + principal + ")";
+    }
 }

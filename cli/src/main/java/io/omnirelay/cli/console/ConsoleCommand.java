@@ -1,19 +1,16 @@
 package io.omnirelay.cli.console;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
+import io.omnirelay.cli.common.Browsers;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.http.NodeHttpClient;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.platform.Platform;
-import io.omnirelay.internal.files.FileErrors;
+import io.omnirelay.cli.signin.SignIn;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -47,15 +44,13 @@ public final class ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (port < 0 || port > 65_535) {
-            throw RegistryException.invalid("--port is not a valid port: " + port, "Specify 1 to 65535.");
-        }
+        Browsers.checkPort(port);
         ContextResolver resolver = ContextResolver.resolve(global.context(), streams);
         ClientContext context = Session.load(resolver.requireReadable());
         resolver.noteImplicitSelection(streams);
         CountDownLatch interrupted = new CountDownLatch(1);
         try (NodeHttpClient nodeClient = NodeHttpClient.create(context, global.node());
-                LoopbackProxy proxy = start(nodeClient);
+                LoopbackProxy proxy = start(nodeClient, context);
                 Interrupt interrupt = new Interrupt(interrupted::countDown, streams, ExitCode.OK)) {
             streams.out().println(proxy.address() + "/console");
             streams.err()
@@ -64,45 +59,19 @@ public final class ConsoleCommand implements Callable<Integer> {
             streams.err().println("  curl " + proxy.address() + "/meshkit/peers");
             streams.flush();
             if (!noBrowser) {
-                openBrowser(proxy.oneTimeUrl());
+                Browsers.open(proxy.oneTimeUrl(), streams);
             }
             interrupted.await();
         }
         return 0;
     }
 
-    private LoopbackProxy start(NodeHttpClient nodeClient) {
+    private LoopbackProxy start(NodeHttpClient nodeClient, ClientContext context) {
         try {
-            return LoopbackProxy.start(port, nodeClient);
+            return LoopbackProxy.start(
+                    port, nodeClient, () -> SignIn.of(context).ifPresent(SignIn::refreshIfDue));
         } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "failed to listen on 127.0.0.1:" + port + ": " + FileErrors.reason(e),
-                    "Specify a free port, or omit --port.",
-                    e);
-        }
-    }
-
-    /** Opens a browser, if there is a display and a program to open it with. */
-    private void openBrowser(String address) {
-        boolean hasScreen = Platform.isMac()
-                || Platform.isWindows()
-                || streams.environment().containsKey("DISPLAY")
-                || streams.environment().containsKey("WAYLAND_DISPLAY");
-        if (!hasScreen) {
-            return;
-        }
-        List<String> command = Platform.isWindows()
-                ? List.of("rundll32", "url.dll,FileProtocolHandler", address)
-                : List.of(Platform.isMac() ? "open" : "xdg-open", address);
-        try {
-            Process unused = new ProcessBuilder(command)
-                    .redirectOutput(Redirect.DISCARD)
-                    .redirectError(Redirect.DISCARD)
-                    .start();
-        } catch (IOException e) {
-            streams.err().println("note: no browser was found; open the address yourself");
-            streams.flush();
+            throw Browsers.failedToListen(port, e);
         }
     }
 }

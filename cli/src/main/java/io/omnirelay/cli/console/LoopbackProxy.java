@@ -3,6 +3,9 @@ package io.omnirelay.cli.console;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.http.NoNodeException;
+import io.omnirelay.cli.http.NodeHttpClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -36,12 +39,14 @@ final class LoopbackProxy implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     private final NodeHttpClient nodeClient;
+    private final Runnable refreshToken;
     private final String secret = newSecret();
     private final String oneTimeToken = newSecret();
     private final AtomicBoolean isOneTimeTokenUsed = new AtomicBoolean();
 
-    private LoopbackProxy(HttpServer server, NodeHttpClient nodeClient) {
+    private LoopbackProxy(HttpServer server, NodeHttpClient nodeClient, Runnable refreshToken) {
         this.server = server;
+        this.refreshToken = refreshToken;
         this.nodeClient = nodeClient;
     }
 
@@ -49,13 +54,14 @@ final class LoopbackProxy implements AutoCloseable {
      * Starts the proxy.
      *
      * @param port the port to listen on, or 0 for a free one
+     * @param refreshToken called before each request; throws RegistryException if there is no valid token
      */
-    static LoopbackProxy start(int port, NodeHttpClient nodeClient) throws IOException {
+    static LoopbackProxy start(int port, NodeHttpClient nodeClient, Runnable refreshToken) throws IOException {
         // Disable Nagle's algorithm, which would delay the last bytes of each response.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port), 0);
-        LoopbackProxy proxy = new LoopbackProxy(server, nodeClient);
+        LoopbackProxy proxy = new LoopbackProxy(server, nodeClient, refreshToken);
         server.setExecutor(proxy.executor);
         server.createContext("/", proxy::handle);
         server.start();
@@ -155,6 +161,7 @@ final class LoopbackProxy implements AutoCloseable {
         }
         HttpResponse<InputStream> response;
         try {
+            refreshToken.run();
             response = nodeClient.send(
                     node,
                     exchange.getRequestMethod(),
@@ -163,6 +170,12 @@ final class LoopbackProxy implements AutoCloseable {
                     body);
         } catch (NoNodeException e) {
             send(exchange, e.status(), "application/problem+json", e.problem());
+            return;
+        } catch (RegistryException e) {
+            refuse(
+                    exchange,
+                    e.code().httpStatus(),
+                    e.detail().getMessage() + ". " + e.detail().getHint());
             return;
         }
         try (InputStream source = response.body()) {

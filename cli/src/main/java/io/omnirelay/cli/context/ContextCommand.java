@@ -130,14 +130,17 @@ public final class ContextCommand {
             description =
                     "Selects the context for later commands, in this terminal and in those that have not selected one.")
     int use(@Parameters(paramLabel = "NAME", description = NAME_DESCRIPTION) String name) {
-        Path file = ContextResolver.resolve(require(name).toString(), streams).requireReadable();
+        select(name, ContextResolver.resolve(require(name).toString(), streams).requireReadable(), streams);
+        return 0;
+    }
+
+    static void select(String name, Path file, Streams streams) {
         StateDirectory.of(streams.environment()).rememberContext(file);
         streams.out().println("context " + name + ": selected");
         if (ContextResolver.resolve(NO_CONTEXT_OPTION, streams).source() == ContextResolver.Source.ENVIRONMENT) {
             streams.note(
                     ContextResolver.VARIABLE + " is set and takes precedence; unset it to use the selected context");
         }
-        return 0;
     }
 
     @IgnoredOptions({"--context", "--timeout", "--node", "--transport", "--verbose", "--output", "--json"})

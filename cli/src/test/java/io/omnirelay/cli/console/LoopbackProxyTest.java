@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
+import io.omnirelay.cli.http.NodeHttpClient;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -28,7 +29,7 @@ class LoopbackProxyTest {
         // Nobody listens on port 1.
         List<Endpoint> endpoints = List.of(new Endpoint("node-1", "127.0.0.1", 1, 1));
         nodes = NodeHttpClient.create(new ClientContext("test", "", endpoints, null, null, null, null), null);
-        proxy = LoopbackProxy.start(0, nodes);
+        proxy = LoopbackProxy.start(0, nodes, () -> {});
     }
 
     @AfterEach

@@ -8,6 +8,7 @@ import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardDiff;
 import io.meshkit.v1.ShardHistory;
+import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Table;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class Tables {
     public static final Table<AuditEntry> AUDIT = Table.<AuditEntry>builder()
             .number("REVISION", AuditEntry::getRevision)
             .text("TIME", a -> Names.format(a.getTime()))
-            .important("ACTOR", AuditEntry::getActor)
+            .important("ACTOR", a -> Texts.actor(a.getActor(), a.getActorName()))
             .important("VERB", AuditEntry::getVerb)
             .important(
                     "RECORD",

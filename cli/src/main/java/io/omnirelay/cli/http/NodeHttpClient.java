@@ -1,4 +1,4 @@
-package io.omnirelay.cli.console;
+package io.omnirelay.cli.http;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -43,10 +43,10 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the HTTP requests of {@code omnirelay console} to the registry's nodes, with the TLS settings and credential
+ * Sends HTTP requests to the registry's nodes, with the TLS settings and credential
  * of the user's client.yaml. It fails over to the next node on an error, and keeps using the last one that responded.
  */
-final class NodeHttpClient implements AutoCloseable {
+public final class NodeHttpClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     /** Longer than the registry's own limit for a call. */
     private static final long RESPONSE_TIMEOUT_SECONDS = 40;
@@ -88,7 +88,11 @@ final class NodeHttpClient implements AutoCloseable {
      * @throws RegistryException INVALID_REQUEST if a file that client.yaml names cannot be used, or client.yaml lists
      *     no such node
      */
-    static NodeHttpClient create(ClientContext context, @Nullable String nodeId) {
+    public static NodeHttpClient create(ClientContext context, @Nullable String nodeId) {
+        return create(context, nodeId, CONNECT_TIMEOUT);
+    }
+
+    public static NodeHttpClient create(ClientContext context, @Nullable String nodeId, Duration connectTimeout) {
         Map<String, URI> addresses = new LinkedHashMap<>();
         for (Endpoint node : context.endpoints()) {
             if (node.httpsPort() > 0 && (nodeId == null || nodeId.equals(node.node()))) {
@@ -106,7 +110,7 @@ final class NodeHttpClient implements AutoCloseable {
         boolean usesCertificate = context.certificate() != null && context.key() != null;
         HttpClient http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_2)
-                .connectTimeout(CONNECT_TIMEOUT)
+                .connectTimeout(connectTimeout)
                 .sslContext(tls(context))
                 .build();
         return new NodeHttpClient(addresses, http, usesCertificate ? null : context.tokenFile());
@@ -150,7 +154,7 @@ final class NodeHttpClient implements AutoCloseable {
      * @param headers a map that ignores the case of names
      * @throws NoNodeException if no node responds
      */
-    HttpResponse<InputStream> send(
+    public HttpResponse<InputStream> send(
             @Nullable String nodeId, String method, String path, Map<String, List<String>> headers, byte[] body)
             throws IOException {
         List<URI> baseUris = nodeId == null
@@ -212,7 +216,7 @@ final class NodeHttpClient implements AutoCloseable {
     }
 
     /** Returns true if client.yaml lists the node. */
-    boolean hasNode(String node) {
+    public boolean hasNode(String node) {
         return addresses.containsKey(node);
     }
 

@@ -1,4 +1,4 @@
-package io.omnirelay.cli.console;
+package io.omnirelay.cli.http;
 
 import io.meshkit.api.ErrorCode;
 import io.omnirelay.transport.internal.formats.JsonWriter;
@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown when the console's proxy cannot get a response from any node. */
-final class NoNodeException extends IOException {
+/** Thrown when no node responds to an HTTP request. */
+public final class NoNodeException extends IOException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
@@ -19,12 +19,12 @@ final class NoNodeException extends IOException {
         code = mayBeApplied ? ErrorCode.DEADLINE_EXCEEDED : ErrorCode.NO_QUORUM;
     }
 
-    int status() {
+    public int status() {
         return code.httpStatus();
     }
 
     /** Returns the error as an {@code application/problem+json} body, like the registry's own errors. */
-    byte[] problem() {
+    public byte[] problem() {
         boolean mayBeApplied = code == ErrorCode.DEADLINE_EXCEEDED;
         Mapping problem = Mapping.of("title", "No node answers")
                 .with("status", status())

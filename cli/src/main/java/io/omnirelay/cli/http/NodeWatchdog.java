@@ -1,4 +1,4 @@
-package io.omnirelay.cli.console;
+package io.omnirelay.cli.http;
 
 import java.io.FilterInputStream;
 import java.io.IOException;

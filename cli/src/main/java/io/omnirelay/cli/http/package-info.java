@@ -1,0 +1,5 @@
+/** Sends plain HTTP requests to the nodes, for the console and for signing in. All other calls use the SDK. */
+@NullMarked
+package io.omnirelay.cli.http;
+
+import org.jspecify.annotations.NullMarked;
