@@ -12,7 +12,7 @@ CHECKS = {
     "lint": (".ci/checks/lint", [".github/*"]),
     "changed": (".ci/checks/changed", [".ci/changed*"]),
     "deploy": (".ci/checks/deploy", ["deploy/chaos/*", "deploy/kubernetes/*", "deploy/systemd/*", ".ci/release/kubernetes-manifests"]),
-    "alerts": (".ci/checks/alerts check", ["deploy/observability/*", "docs/alerts.md"]),
+    "alerts": (".ci/checks/alerts check", ["deploy/observability/*", "docs/operations/troubleshooting.md"]),
     "smoke": (".ci/checks/smoke", ["samples/lakehouse-mesh.yaml", "cli/src/main/java/io/omnirelay/cli/Main.java", "cli/src/main/*/quorum/*"]),
     "tour": (".ci/checks/tour", ["README.md", "docs/guides/tour.md", "samples/Worker.java", "samples/*.yaml", ".ci/checks/outside.sh"]),
     "config-guide": (".ci/checks/config-guide", ["docs/guides/managing-configuration.md", ".ci/checks/outside.sh"]),

@@ -635,7 +635,7 @@ tests:
               summary: >-
                 The mass-expiry guard of meshkit is delaying the expiry of 40 overdue peers until
                 1970-01-01 01:00:00 +0000 UTC, because keep-alives have not been reaching the registry
-              runbook_url: docs/alerts.md#meshkitexpiryguardengaged
+              runbook_url: docs/operations/troubleshooting.md#meshkitexpiryguardengaged
       - alertname: MeshkitExpiryGuardEngaged
         eval_time: 8m
         exp_alerts:
@@ -644,4 +644,4 @@ tests:
               summary: >-
                 The mass-expiry guard of meshkit is delaying the expiry of 40 overdue peers until
                 they return or an operator releases the guard, because too many stopped renewing at once
-              runbook_url: docs/alerts.md#meshkitexpiryguardengaged
+              runbook_url: docs/operations/troubleshooting.md#meshkitexpiryguardengaged

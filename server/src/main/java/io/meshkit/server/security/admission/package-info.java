@@ -1,6 +1,6 @@
 /**
  * The admission pipeline, which decides when a client's call runs and what the node holds for it. A call passes these
- * stages in order, over any transport; {@code docs/reference/admission.md} has the rules.
+ * stages in order, over any transport; {@code docs/operations/capacity.md} describes what clients see.
  *
  * <ol>
  *   <li>{@link io.meshkit.server.security.admission.CallPriorities} orders the calls that wait for the CPU.
