@@ -3,18 +3,22 @@ package io.omnirelay.cli;
 import io.omnirelay.cli.mesh.RecordArguments;
 import io.omnirelay.cli.mesh.leases.LockCommand;
 import io.omnirelay.cli.mesh.peers.RunCommand;
+import io.omnirelay.cli.output.Streams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Rewrites the command line before picocli parses it. It accepts forms that kubectl users expect, such as global
- * options before the command. It also separates omnirelay's arguments from those of the child program that {@code mesh
- * lock} or {@code mesh run} executes.
+ * options before the command and {@code help COMMAND}. It also separates omnirelay's arguments from those of the child
+ * program that {@code mesh lock} or {@code mesh run} executes.
  */
 final class Arguments {
     private static final Set<String> GLOBAL_FLAGS = Set.of("--json", "--no-headers", "-v", "--verbose");
@@ -31,7 +35,48 @@ final class Arguments {
         List<String> arguments = moveGlobalsAfterCommand(
                 cliArguments.contains("export") ? expandOutputFormatOption(cliArguments) : cliArguments);
         arguments.addAll(args.subList(cliArguments.size(), args.size()));
+        return expandHelpCommand(arguments);
+    }
+
+    /**
+     * Rewrites {@code help mesh config} and {@code mesh help config} to {@code mesh config --help}. The word counts
+     * only where a subcommand is expected, so that {@code mesh config get help} still names a record.
+     */
+    private static List<String> expandHelpCommand(List<String> args) {
+        List<String> words =
+                args.stream().takeWhile(word -> !word.startsWith("-")).toList();
+        int helpIndex = words.indexOf("help");
+        if (helpIndex < 0) {
+            return args;
+        }
+        List<String> path = new ArrayList<>(words);
+        path.removeIf("help"::equals);
+        // A separate program has subcommands that are not in our tree.
+        if (!path.isEmpty()
+                && Program.ALL.stream().anyMatch(program -> program.name().equals(path.getFirst()))) {
+            return helpIndex > 1 ? args : withHelpOption(path);
+        }
+        CommandLine command = Main.commandLine(path, Streams.ofProcess());
+        int depth = 0;
+        while (depth < path.size() && command.getSubcommands().containsKey(path.get(depth))) {
+            command = Objects.requireNonNull(command.getSubcommands().get(path.get(depth++)));
+        }
+        if (command.getSubcommands().isEmpty()) {
+            return helpIndex >= depth ? args : withHelpOption(path.subList(0, depth));
+        }
+        if (depth == path.size()) {
+            return withHelpOption(path);
+        }
+        // The next word is unknown. With --help, picocli would ignore it instead of reporting it.
+        List<String> arguments = new ArrayList<>(args);
+        if (helpIndex <= depth) {
+            arguments.remove(helpIndex);
+        }
         return arguments;
+    }
+
+    private static List<String> withHelpOption(List<String> path) {
+        return Stream.concat(path.stream(), Stream.of("--help")).toList();
     }
 
     /** Inserts {@code --} before the child program that {@code mesh lock} or {@code mesh run} executes. */

@@ -25,4 +25,23 @@ class ArgumentsTest {
     void normalized_endsOurArgumentsAtTheProgramsName(String given, String expected) {
         assertThat(Arguments.normalized(List.of(given.split(" ")))).containsExactly(expected.split(" "));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            help help                       | --help
+            -v help mesh                    | mesh --help
+            help mesh peers delete a --yes  | mesh peers delete --help
+            help mesh lock x ls             | mesh lock --help
+            help server run --config a.yaml | server run --help
+            jepsen help run                 | jepsen run --help
+            jepsen run help                 | jepsen run help
+            mesh config get help            | mesh config get help
+            mesh config gte help            | mesh config gte help
+            mesh lock help help             | mesh lock help -- help
+            mesh run help                   | mesh run -- help
+            --context help mesh whoami      | mesh whoami --context=help
+            """)
+    void normalized_readsHelpAsACommand_onlyWhereOneIsExpected(String given, String expected) {
+        assertThat(Arguments.normalized(List.of(given.split(" ")))).containsExactly(expected.split(" "));
+    }
 }

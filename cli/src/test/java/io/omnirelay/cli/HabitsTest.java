@@ -63,6 +63,37 @@ class HabitsTest extends CommandFixture {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            help                    | --help
+            help mesh               | mesh --help
+            help mesh config put    | mesh config put --help
+            help mesh peers history | mesh peers history --help
+            mesh help config        | mesh config --help
+            mesh config help        | mesh config --help
+            quorum upgrade help     | quorum upgrade --help
+            """)
+    void helpCommand_printsWhatTheOptionPrints(String command, String option) {
+        assertThat(cli.ok(command.split(" "))).contains("Usage:").isEqualTo(cli.ok(option.split(" ")));
+    }
+
+    @Test
+    void helpCommand_unknownName_isAnErrorWithASuggestion() {
+        var result = cli.run("help", "mesh", "confg");
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err())
+                .contains("Did you mean omnirelay mesh config")
+                .isEqualTo(cli.run("mesh", "confg").err());
+    }
+
+    @Test
+    void record_mayBeCalledHelp() {
+        cli.ok("mesh", "peers", "create", "help");
+
+        assertThat(cli.ok("mesh", "peers", "get", "help", "-o", "name")).isEqualTo("help\n");
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {.peers[*].id}                                 | a b
                     .peers[-1].id                                  | b
