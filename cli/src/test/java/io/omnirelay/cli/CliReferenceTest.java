@@ -9,32 +9,56 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** {@code docs/reference/cli.md} is generated from the help of the commands. */
 class CliReferenceTest {
     private static final Path PAGE = Path.of("../docs/reference/cli.md");
 
-    /** The options that many commands have, and that the page describes once. */
-    private static final List<Map.Entry<String, Class<?>>> SHARED_OPTIONS = List.of(
-            Map.entry("options for changes", MutationFlags.class), Map.entry("options for lists", ListFlags.class));
+    /** The options that many commands have. The page describes them once, and a synopsis shows only their label. */
+    private static final List<Map.Entry<String, Class<?>>> SHARED_OPTIONS =
+            List.of(Map.entry("CHANGE-OPTIONS", MutationFlags.class), Map.entry("LIST-OPTIONS", ListFlags.class));
 
-    private static final int REPEATED_ROWS_MAX = 3;
+    private static final String INTRODUCTION = """
+            # The command line
+
+            This page lists every command of `omnirelay` with its options. For the meaning of the options and for examples, run
+            `omnirelay help COMMAND` or `omnirelay COMMAND --help`. `server`, `jepsen`, `chaos` and `bench` are separate programs, and only their
+            help lists their options. `CliReferenceTest` generates this page from the help.""";
+
+    private static final String VARIABLES = """
+            ## Environment variables
+
+            | variable | meaning |
+            |---|---|
+            | `OMNIRELAY_CONTEXT`, `OMNIRELAY_TRANSPORT` | The defaults of `--context` and `--transport`. |
+            | `OMNIRELAY_STATE_DIR` | The directory to use instead of `~/.omnirelay`. |
+            | `OMNIRELAY_JOIN_TOKEN` | The token for `quorum join` and `mesh bootstrap join`. |
+            | `MESHKIT_INSTANCE` | The default of `--instance` in `mesh config sync`. |
+            | `VISUAL`, `EDITOR` | The editor for `mesh config edit`. |
+            | `OMNIRELAY_JAVA_OPTS`, `OMNIRELAY_SERVER_JAVA_OPTS` | Extra JVM flags for a command, and for a node. |
+
+            Commands set these variables for the programs that they run:
+
+            | variable | meaning |
+            |---|---|
+            | `OMNIRELAY_HOST`, `OMNIRELAY_NODE` | The member's host and id, for `--exec` of `quorum restart` and `quorum upgrade`. |
+            | `OMNIRELAY_PEER` | The peer's id, for `--exec` of `mesh peers drain`. |
+            | `OMNIRELAY_PEER_ID` | The peer's id, in `mesh run`. |
+            | `OMNIRELAY_FENCING_SCOPE`, `OMNIRELAY_FENCING_TOKEN` | The lock's name and its fencing token, in `mesh lock`. |
+            | `CONFIG_FILE` | The file with the new version, for `--check` of `mesh config sync`. |""";
+
+    private static final int LINE_LENGTH_MAX = 150;
 
     private final StringBuilder page = new StringBuilder();
-
-    /** The first command that has each table of arguments. */
-    private final Map<List<String>, CommandSpec> tables = new HashMap<>();
 
     @Test
     void page_isWhatTheHelpSays() throws Exception {
@@ -49,123 +73,116 @@ class CliReferenceTest {
     }
 
     private void writePage(CommandSpec root) {
-        paragraph("""
-                # The command line
-
-                This page is generated from the help that `omnirelay COMMAND --help` prints. `CliReferenceTest` keeps the two the same.
-                `server`, `jepsen`, `chaos` and `bench` are programs of their own, and their `--help` lists their options.""");
-        paragraph(text(root.usageMessage().description()));
-        writeSubcommands(root);
-        paragraph("## Exit codes\nThese apply unless a command lists its own.");
-        writeExitCodes(root);
-        paragraph(
-                "## Common options\nThe commands that call a quorum accept these options. A command's help omits those that"
-                        + " have no effect on it.");
+        paragraph(INTRODUCTION);
+        paragraph("## Exit codes\nThese apply unless the help of a command lists its own.");
+        table(
+                "exit code",
+                root.usageMessage().exitCodeList().entrySet().stream()
+                        .map(code -> row(code.getKey(), text(code.getValue()))));
+        paragraph(VARIABLES);
+        paragraph("## Common options\nThe commands that call a quorum accept these options. A command's help omits"
+                + " those that have no effect on it.");
         writeOptionsOf(new GlobalOptions());
-        paragraph("## Options for changes");
+        paragraph("## Options for changes\nThe commands that show `CHANGE-OPTIONS` accept these options.");
         writeOptionsOf(new MutationFlags());
-        paragraph("## Options for lists");
+        paragraph("## Options for lists\nThe commands that show `LIST-OPTIONS` accept these options.");
         writeOptionsOf(new ListFlags());
-        HelpText.visibleSubcommands(root).forEach(this::writeCommand);
+        paragraph("## Top-level commands");
+        writeSubcommands(root);
     }
 
     private void writeOptionsOf(Object options) {
-        table("option", rows(new CommandLine(options).getCommandSpec().options().stream()));
+        List<OptionSpec> all = new CommandLine(options).getCommandSpec().options();
+        table(
+                "option",
+                all.stream()
+                        .filter(option -> !option.hidden())
+                        .map(option -> row("`" + label(option) + "`", text(option.description()))));
     }
 
-    private void writeCommand(CommandSpec command) {
-        boolean isGroup = !command.subcommands().isEmpty();
-        paragraph((isGroup || command.parent().parent() == null ? "## " : "### ") + path(command) + "\n"
-                + text(command.usageMessage().description()));
-        if (!Synopsis.of(command).endsWith(" COMMAND [OPTIONS]")) {
-            paragraph("```text\n" + Synopsis.of(command) + "\n```");
-        }
-        List<String> notes = writeArguments(command);
-        Stream.of(command.aliases()).forEach(alias -> notes.add("It can also be called `" + alias + "`."));
-        paragraph(String.join(" ", notes));
-        String footer = String.join("\n", command.usageMessage().footer()).strip();
-        paragraph(footer.isEmpty() ? "" : "```text\n" + footer.replace("%%", "%") + "\n```");
-        writeExitCodes(command);
-        List<String> examples = HelpPages.examples(command);
-        paragraph(examples.isEmpty() ? "" : "```sh\n" + String.join("\n", examples) + "\n```");
-        paragraph(HelpText.visibleSubcommands(command).stream()
-                .map(each -> link("`" + each.name() + "`", path(each)))
-                .collect(Collectors.joining(", ")));
-        HelpText.visibleSubcommands(command).forEach(this::writeCommand);
+    /** Lists the group's own commands, and then writes a section for each group in it. */
+    private void writeSubcommands(CommandSpec group) {
+        List<CommandSpec> commands = HelpText.visibleSubcommands(group);
+        paragraph(commands.stream()
+                .filter(command -> command.subcommands().isEmpty())
+                .map(command -> "- " + synopsis(command) + "\\\n  " + summary(command))
+                .collect(Collectors.joining("\n")));
+        commands.stream().filter(command -> !command.subcommands().isEmpty()).forEach(this::writeGroup);
     }
 
-    /** Returns sentences that point to the options that are described elsewhere. */
-    private List<String> writeArguments(CommandSpec command) {
-        List<String> notes = new ArrayList<>();
-        List<ArgSpec> arguments = new ArrayList<>(command.positionalParameters());
-        command.options().stream()
-                .sorted(Comparator.comparingInt(OptionSpec::order))
-                .forEach(arguments::add);
-        arguments.removeIf(argument -> argument instanceof OptionSpec option && isCommon(command, option));
-        for (Map.Entry<String, Class<?>> shared : SHARED_OPTIONS) {
-            command.mixins().values().stream()
-                    .filter(mixin -> shared.getValue().isInstance(mixin.userObject()))
-                    .forEach(mixin -> {
-                        arguments.removeAll(mixin.options());
-                        notes.add("It accepts the " + link(shared.getKey(), shared.getKey()) + ".");
-                    });
-        }
-        List<String> rows = rows(arguments.stream());
-        CommandSpec earlier = tables.putIfAbsent(rows, command);
-        if (earlier != null && rows.size() > REPEATED_ROWS_MAX) {
-            notes.addFirst("It has the arguments of " + link("`" + path(earlier) + "`", path(earlier)) + ".");
+    private void writeGroup(CommandSpec group) {
+        List<String> lines = new ArrayList<>(List.of("## " + path(group), summary(group)));
+        if (group.userObject() instanceof Callable) {
+            lines.add("It also runs without a subcommand: " + synopsis(group) + ".");
         } else {
-            table("argument", rows);
+            ownOptions(group)
+                    .forEach(option ->
+                            lines.add("Its commands accept `" + label(option) + "`: " + text(option.description())));
         }
-        return notes;
+        paragraph(String.join("\n", lines));
+        writeSubcommands(group);
+    }
+
+    private static String summary(CommandSpec command) {
+        return text(command.usageMessage().description()[0])
+                + Stream.of(command.aliases())
+                        .map(alias -> " It can also be called `" + alias + "`.")
+                        .collect(Collectors.joining());
+    }
+
+    /** Returns the usage line of the help, with the names of the options in the place of {@code [OPTIONS]}. */
+    private static String synopsis(CommandSpec command) {
+        List<String> options = new ArrayList<>();
+        ownOptions(command)
+                .filter(option -> !option.required())
+                .forEach(option -> options.add(" [" + label(option) + "]"));
+        SHARED_OPTIONS.stream()
+                .filter(shared -> mixins(command, shared.getValue()).findAny().isPresent())
+                .forEach(shared -> options.add(" [" + shared.getKey() + "]"));
+        String usage = Synopsis.of(command)
+                .substring("omnirelay ".length())
+                .replace(" [COMMAND] [OPTIONS]", " [OPTIONS]")
+                .replace(" [OPTIONS]", String.join("", options));
+        for (OptionSpec option : command.options()) {
+            // The usage line shows a required option without its short name.
+            usage = usage.replace(" " + option.longestName() + "=" + option.paramLabel(), " " + label(option));
+        }
+        return ("`" + usage + "`")
+                .replaceAll("(.{1," + LINE_LENGTH_MAX + "})(?: |$)", "$1\n  ")
+                .strip();
+    }
+
+    private static Stream<OptionSpec> ownOptions(CommandSpec command) {
+        return command.options().stream()
+                .filter(option -> !option.hidden() && !isCommon(command, option))
+                .sorted(Comparator.comparingInt(OptionSpec::order));
     }
 
     /** A group's own options, such as --data of quorum, are described with that group. */
     private static boolean isCommon(CommandSpec command, OptionSpec option) {
         return option.usageHelp()
                 || option.inherited()
-                || command.mixins().values().stream()
-                        .anyMatch(mixin -> mixin.userObject() instanceof GlobalOptions
-                                && mixin.findOption(option.longestName()) != null);
+                || mixins(command, GlobalOptions.class)
+                        .anyMatch(mixin -> mixin.findOption(option.longestName()) != null)
+                || SHARED_OPTIONS.stream()
+                        .flatMap(shared -> mixins(command, shared.getValue()))
+                        .anyMatch(mixin -> mixin.options().contains(option));
     }
 
-    private static List<String> rows(Stream<? extends ArgSpec> arguments) {
-        return arguments
-                .filter(argument -> !argument.hidden())
-                .map(argument -> row("`" + label(argument) + "`", text(argument.description())))
-                .toList();
+    private static Stream<CommandSpec> mixins(CommandSpec command, Class<?> type) {
+        return command.mixins().values().stream().filter(mixin -> type.isInstance(mixin.userObject()));
     }
 
-    private static String label(ArgSpec argument) {
-        if (argument instanceof OptionSpec option) {
-            String names = String.join(", ", option.names());
-            return (names.equals("--output") ? "-o, " : "")
-                    + names
-                    + (option.arity().max() == 0 ? "" : "=" + option.paramLabel());
-        }
-        return Synopsis.label((PositionalParamSpec) argument);
+    private static String label(OptionSpec option) {
+        String names = String.join("|", option.names());
+        return (names.equals("--output") ? "-o|" : "")
+                + names
+                + (option.negatable() ? "|--no-" + option.longestName().substring(2) : "")
+                + (option.arity().max() == 0 ? "" : "=" + option.paramLabel());
     }
 
-    private void writeSubcommands(CommandSpec group) {
-        table(
-                "command",
-                HelpText.visibleSubcommands(group).stream()
-                        .map(command -> row(
-                                link("`" + command.name() + "`", path(command)),
-                                text(command.usageMessage().description()[0])))
-                        .toList());
-    }
-
-    private void writeExitCodes(CommandSpec command) {
-        table(
-                "exit code",
-                command.usageMessage().exitCodeList().entrySet().stream()
-                        .map(code -> row(code.getKey(), text(code.getValue())))
-                        .toList());
-    }
-
-    private void table(String heading, List<String> rows) {
-        paragraph(rows.isEmpty() ? "" : "| " + heading + " | meaning |\n|---|---|\n" + String.join("\n", rows));
+    private void table(String heading, Stream<String> rows) {
+        paragraph("| " + heading + " | meaning |\n|---|---|\n" + rows.collect(Collectors.joining("\n")));
     }
 
     private static String row(String... cells) {
@@ -174,10 +191,6 @@ class CliReferenceTest {
 
     private void paragraph(String text) {
         page.append(text.isEmpty() ? "" : text + "\n\n");
-    }
-
-    private static String link(String text, String heading) {
-        return "[" + text + "](#" + heading.replace(' ', '-') + ")";
     }
 
     private static String path(CommandSpec command) {
