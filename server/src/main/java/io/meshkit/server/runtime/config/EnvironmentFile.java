@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the server's {@code --env-file} by the rules of Docker Compose's {@code .env} files: {@code KEY=VALUE} lines
- * with comments, quoting and variable references. docs/operations/changing-settings.md summarizes the rules.
+ * with comments, quoting and variable references. A {@code #} after a blank or a closing quote starts a comment. Single
+ * quotes keep a value literal. Elsewhere variables are substituted, and {@code $$} is a dollar sign.
  */
 final class EnvironmentFile {
     private static final Pattern BLANKS_AND_COMMENTS = Pattern.compile("(?:\\s|#.*)*+", Pattern.UNIX_LINES);
