@@ -12,7 +12,7 @@
 
   <name>MeshKit Registry</name>
   <description>A Raft-replicated registry for service meshes.</description>
-  <!-- Where it is published: the person who releases sets it (docs/internals/releasing.md). -->
+  <!-- Where it is published: the person who releases sets it (docs/internals/development.md). -->
   <url>${release.home}</url>
   <licenses>
     <license>
@@ -177,7 +177,7 @@
     <proto-google-common-protos.version>2.41.0</proto-google-common-protos.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- Behind protobuf.version on purpose: what it generates runs beside every protobuf-java since, and applications bring
-         theirs (ADR-0027). -->
+         theirs (docs/adr/clients.md). -->
     <protoc.version>3.25.5</protoc.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.14.0</rocksdb.version>

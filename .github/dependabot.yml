@@ -29,7 +29,8 @@ updates:
         update-types: [version-update:semver-major]
       - dependency-name: "org.webjars.npm:diff"
         update-types: [version-update:semver-major, version-update:semver-minor, version-update:semver-patch]
-      # The API is generated for, and compiled against, an old protobuf (ADR-0027). The runtime follows protobuf-bom.
+      # The API is generated for, and compiled against, an old protobuf (docs/adr/clients.md).
+      # The runtime follows protobuf-bom.
       - dependency-name: "com.google.protobuf:protoc"
       - dependency-name: "com.google.protobuf:protobuf-java"
       - dependency-name: "com.google.api.grpc:proto-google-common-protos"

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Renews a client's bearer token in the background, and warns before a credential that it cannot renew expires
- * (ADR-0048). Obtain it from {@link MeshKitClient#credential()}.
+ * (docs/adr/access.md). Obtain it from {@link MeshKitClient#credential()}.
  *
  * <p>Each check starts with the {@code WhoAmI} RPC, which every server version allows to every caller. A renewal
  * follows only if the response says that the token is renewable. Thread-safe.

@@ -24,7 +24,7 @@ import java.util.UUID;
  *     process has died, and to give such confirmations to other members
  * @param tls empty means a plaintext Raft port, which is only for tests on loopback
  * @param directLinksEnabled whether to replicate over links, the direct TLS connections that bypass Ratis's gRPC
- *     (ADR-0035)
+ *     (docs/adr/consistency.md)
  * @param listenHost the address to which the Raft port is bound; empty means this member's host
  */
 public record ReplicaConfig(

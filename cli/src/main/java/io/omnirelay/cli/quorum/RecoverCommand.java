@@ -44,9 +44,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /**
- * {@code omnirelay quorum recover}: disaster recovery after the loss of a Raft majority (ADR-0037). It builds the data
- * and files of new nodes in a scratch directory, from a <em>source</em>: a surviving member's data or a backup. After
- * confirmation, it swaps them into the quorum's directory and starts the local nodes.
+ * {@code omnirelay quorum recover}: disaster recovery after the loss of a Raft majority
+ * (docs/adr/disaster-recovery.md). It builds the data and files of new nodes in a scratch directory, from a
+ * <em>source</em>: a surviving member's data or a backup. After confirmation, it swaps them into the quorum's directory
+ * and starts the local nodes.
  *
  * <p>The source may be older than the last CA rotation or the last renewals of workload (application) certificates. The
  * command therefore compares the local CA keys with the CAs that surviving members report, and {@code --lost-renewals}

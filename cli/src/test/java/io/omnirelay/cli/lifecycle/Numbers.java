@@ -31,7 +31,8 @@ final class Numbers {
 
     /**
      * The state is replaced by an older one. Numbers continue above the clock in microseconds, so nothing can know of
-     * those that a wrong clock has put above it since (ADR-0036). They must still not be issued again.
+     * those that a wrong clock has put above it since (docs/adr/disaster-recovery.md). They must still not be issued
+     * again.
      */
     void forgetThoseAboveTheClock() {
         long clock = System.currentTimeMillis() * 1_000;

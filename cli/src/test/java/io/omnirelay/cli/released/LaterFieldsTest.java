@@ -31,7 +31,7 @@ class LaterFieldsTest {
     private static final String ADVICE =
             "Members of a release do not know these. Set FeatureLevel.NEWEST to one more than"
                     + " the level of the last release, mark fields with [(level) = NEWEST] and enum values with"
-                    + " [(value_level) = NEWEST], and let new behaviour wait for that level (docs/adr/0026-feature-levels.md)";
+                    + " [(value_level) = NEWEST], and let new behaviour wait for it (docs/adr/state-machine.md)";
 
     /** Whatever the log and the store hold: commands, their outcomes, and the rows that log.proto names. */
     private static Map<String, Descriptor> stored() {

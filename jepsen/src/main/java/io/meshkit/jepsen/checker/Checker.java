@@ -5,8 +5,8 @@ import io.meshkit.jepsen.history.History;
 /**
  * Checks one guarantee of the registry against the history of operations that a fault test recorded.
  *
- * <p>Implementations are immutable. {@code Checkers} lists them by workload, and {@code docs/internals/jepsen.md} describes the
- * events that each one reads.
+ * <p>Implementations are immutable. {@code Checkers} lists them by workload, and the package {@code history}
+ * describes the events that each one reads.
  */
 public interface Checker {
     /** Returns the name of the guarantee, for example {@code linearizable}. */

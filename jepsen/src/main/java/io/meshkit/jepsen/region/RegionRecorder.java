@@ -25,7 +25,7 @@ import java.io.IOException;
 /**
  * Writes the multi-region fault test's events to the test history, the event log that the replication checkers verify
  * afterwards. The events are promotions of a region to primary, samples of a region's config documents, its audit log,
- * and the changes that it lost in a forced failover. {@code docs/internals/jepsen.md} describes the format.
+ * and the changes that it lost in a forced failover. The package {@code history} describes the format.
  */
 final class RegionRecorder {
     private static final int PAGE_SIZE = 500;

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts an election as soon as the leader's process has died, instead of waiting for the election timeout (ADR-0022).
- * It runs on every follower.
+ * Starts an election as soon as the leader's process has died, instead of waiting for the election timeout
+ * (docs/adr/consistency.md). It runs on every follower.
  *
  * <p>Three conditions must hold: the leader's streams to this member have broken, its Raft port refuses connections,
  * and a majority of the voters confirm both for that leader and term. Otherwise the election timeout applies. The

@@ -1,6 +1,6 @@
 /**
  * Measures this member's disk, and moves the leadership away from a member that cannot write or replicate. See
- * ADR-0041. {@link io.meshkit.raft.health.DiskMonitor} takes the samples and acts;
+ * docs/adr/failures.md. {@link io.meshkit.raft.health.DiskMonitor} takes the samples and acts;
  * {@link io.meshkit.raft.health.HandoverPolicy} decides.
  *
  * <p>Invariant: the monitor's thread uses neither the disk, nor Ratis's server lock, nor a virtual thread, because a

@@ -1,6 +1,6 @@
 /**
- * Decides when a log entry, or a round of reads, may start before the previous one has completed (ADR-0055).
- * These decisions affect only speed, never safety.
+ * Decides when a log entry, or a round of reads, may start before the previous one has completed
+ * (docs/adr/consistency.md). These decisions affect only speed, never safety.
  */
 @NullMarked
 package io.meshkit.raft.pacing;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the last committed entry that each other member is known to have stored, and checks this member's log against
  * what the others report about it. A log that ends earlier reveals a data directory that was restored from a copy taken
- * while the member was running (ADR-0025). Thread-safe.
+ * while the member was running (docs/adr/failures.md). Thread-safe.
  */
 final class AcknowledgementTracker {
     private final StaleDirectoryCheck staleDirectoryCheck;

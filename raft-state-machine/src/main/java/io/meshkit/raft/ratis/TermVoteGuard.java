@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * creates the reply that depends on it, so it is enough to sync the directory before any reply leaves the Raft port,
  * and before a candidate that counts its own vote leads.
  *
- * <p>Thread-safe. See ADR-0005.
+ * <p>Ratis offers no better place: it creates its storage itself, and casts its RPC object to its own class.
+ *
+ * <p>Thread-safe. See docs/adr/consistency.md.
  */
 final class TermVoteGuard {
     /** Syncs a directory; replaced in tests. */

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Why reads do not rest on Ratis's LINEARIZABLE option (ADR-0002): of one isolated leader, at one moment, Ratis's own
- * linearizable read gives a value that has been overwritten, and our barrier refuses.
+ * Why reads do not rest on Ratis's LINEARIZABLE option (docs/adr/consistency.md): of one isolated leader, at one
+ * moment, Ratis's own linearizable read gives a value that has been overwritten, and our barrier refuses.
  *
  * <p>Ratis skips the confirmation for an index that a majority has confirmed once in this term. If the first half of
- * this test ever fails with a newer Ratis, that has been fixed there, and ADR-0002 can be looked at again.
+ * this test ever fails with a newer Ratis, that has been fixed there, and that decision can be looked at again.
  */
 @Isolated("It injects faults into every Ratis server of the JVM.")
 class StaleReadTest {

@@ -44,7 +44,7 @@ final class NativeOptions implements AutoCloseable {
     /**
      * The number of sorted runs of files that a scattered table may have before runs of similar size are merged. With
      * levelled compaction, every eight flushes of a few hundred KiB would rewrite the whole table, up to 256 MiB
-     * (ADR-0023).
+     * (docs/adr/tuning.md).
      */
     private static final int RUNS_OF_SCATTERED_TABLES = 16;
 

@@ -29,9 +29,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Rebuilds the CA keys and trust files of a quorum (registry cluster) for {@code quorum recover} (ADR-0037). A quorum
- * has four CAs: for clients, workloads, joining members and the first members. The keys of the workload CA and the
- * member CA are also stored on the nodes ({@code isOnNodes()}), which issue certificates with them.
+ * Rebuilds the CA keys and trust files of a quorum (registry cluster) for {@code quorum recover}
+ * (docs/adr/disaster-recovery.md). A quorum has four CAs: for clients, workloads, joining members and the first
+ * members. The keys of the workload CA and the member CA are also stored on the nodes ({@code isOnNodes()}), which
+ * issue certificates with them.
  *
  * <p>Each rotation of a CA starts a new generation, numbered from 1, and the registry records which generations are
  * trusted, issuing or retired. This class looks for a usable key of each CA among the surviving files, and rejects

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Decides when a client connects to the nodes of one quorum, and how long a handshake may take (ADR-0038).
+ * Decides when a client connects to the nodes of one quorum, and how long a handshake may take (docs/adr/clients.md).
  *
  * <p>When all nodes restart, a whole fleet reconnects at once, and every handshake that is repeated makes the others
  * slower. So a client that is cut off from all nodes tries one at a time, paced only by {@link NodeBackoff}, and sends no

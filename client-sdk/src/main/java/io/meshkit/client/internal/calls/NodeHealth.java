@@ -12,7 +12,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tracks the health of one registry node for all calls and watches of a client, on every transport (ADR-0038).
+ * Tracks the health of one registry node for all calls and watches of a client, on every transport
+ * (docs/adr/clients.md).
  *
  * <p>When a call or watch has waited for the node for a while, the node is sent a health probe. If it does not respond
  * in time, or reports that it cannot serve, it is taken out of rotation and the waiting calls are notified. It is then

@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Stores the quorum's current and retired certificate authorities (CAs) in the replicated state (ADR-0037). There is
- * one kind of CA for each purpose, such as signing workload certificates, and each rotation starts a new generation of
- * it. A CA's state only advances towards RETIRED, so lists of any age can be merged in any order, and a stale list
- * cannot bring a retired CA back.
+ * Stores the quorum's current and retired certificate authorities (CAs) in the replicated state
+ * (docs/adr/disaster-recovery.md). There is one kind of CA for each purpose, such as signing workload certificates, and
+ * each rotation starts a new generation of it. A CA's state only advances towards RETIRED, so lists of any age can be
+ * merged in any order, and a stale list cannot bring a retired CA back.
  */
 public final class RecordedAuthorities {
     private static final byte[] KEY = "authorities".getBytes(StandardCharsets.US_ASCII);

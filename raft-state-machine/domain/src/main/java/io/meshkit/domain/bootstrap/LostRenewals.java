@@ -30,8 +30,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Supports disaster recovery of workload certificates (ADR-0037). A quorum that is recovered from an older copy of the
- * state has no record of the certificates that were renewed after that copy was made. This class lets it accept them.
+ * Supports disaster recovery of workload certificates (docs/adr/disaster-recovery.md). A quorum that is recovered from
+ * an older copy of the state has no record of the certificates that were renewed after that copy was made. This class
+ * lets it accept them.
  *
  * <p>The signature of the workload CA is not enough, because its key may have been stolen. The serial number of a
  * renewed certificate therefore ends with an HMAC of its identity and public key, under a key from the replicated

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a command's handler and enforces the caller's permissions around it: for the RPC, for the records that the
  * request refers to, and for those that it changes. A permission error takes precedence over every other response, so
- * that it reveals nothing about the records (ADR-0013).
+ * that it reveals nothing about the records (docs/adr/access.md).
  *
  * <p>A fencing error means that the request's fencing token is stale. The quorum's feature level keeps members of
  * different releases deterministic during a rolling upgrade. Older releases do not check references, so below

@@ -49,7 +49,7 @@ public final class EntryApplier {
      * Creates an applier for one log entry, or for the rest of a partly applied one.
      *
      * @param leaderTimeMs the leader's timestamp on the entry; the state's clock advances to it, but never goes back
-     *     (ADR-0004)
+     *     (docs/adr/state-machine.md)
      * @param index the index of the log entry; 0 for a dry run outside the log
      */
     public EntryApplier(

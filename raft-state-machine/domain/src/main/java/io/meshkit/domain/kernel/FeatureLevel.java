@@ -10,7 +10,7 @@ import io.meshkit.v1.StateRow;
  *
  * <p>Members of two versions apply the same log and must produce the same state, so any change to commands, rows,
  * limits or decisions is gated: new fields and operations declare a level in their protos, and a handler checks
- * {@link CommandContext#featureLevel}. Each release begins a new level; see docs/internals/releasing.md.
+ * {@link CommandContext#featureLevel}. Each release begins a new level; see docs/internals/development.md.
  */
 public final class FeatureLevel {
     /** The level of the first release, which has no notion of levels. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * higher for fencing to work.
  *
  * <p>The floor is the current time in Unix microseconds. No registry issues a number every microsecond, so its counters
- * stay below that value, however often it was restored before (ADR-0036).
+ * stay below that value, however often it was restored before (docs/adr/disaster-recovery.md).
  */
 public final class FencingFloor {
     /** The highest floor. It leaves decades of writes below 2^53, the limit of exact integers in JSON readers. */

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and reads the journal, the history of all changes. It has one audit entry per revision, and serves as both the
- * audit trail and the source of watches (ADR-0003). Each entry's hash includes the previous one's, so tampering can be
- * detected.
+ * audit trail and the source of watches (docs/adr/state-machine.md). Each entry's hash includes the previous one's, so
+ * tampering can be detected.
  *
  * <p>A row (the stored value) is the entry's deterministic encoding with {@code hash} as the last field, so the hashed
  * bytes are a prefix of the stored ones. It may be stored compressed ({@link JournalRows}); hashes and sizes refer to

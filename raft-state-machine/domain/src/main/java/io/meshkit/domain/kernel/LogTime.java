@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Maintains log time, the state machine's clock. It is the latest timestamp that a leader has put on a Raft log entry,
- * so it is the same on all replicas and does not normally go back (ADR-0004).
+ * so it is the same on all replicas and does not normally go back (docs/adr/state-machine.md).
  *
  * <p>A leader with a wrong clock can push it far into the future, which an administrator repairs with a rewind. This
  * class records large forward jumps and rewinds, so that records are not removed too early and audit entries can still

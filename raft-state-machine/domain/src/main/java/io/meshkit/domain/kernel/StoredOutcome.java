@@ -15,7 +15,8 @@ import java.util.List;
  * A command's outcome in the form in which it is stored so that a retry gets the same response.
  *
  * <p>Most responses consist of one record and little else, and the journal (the change history) already contains that
- * record. Such an outcome is stored without the record, which is read back from the journal on a retry (ADR-0021).
+ * record. Such an outcome is stored without the record, which is read back from the journal on a retry
+ * (docs/adr/state-machine.md).
  *
  * @param outcome the outcome, without the response's first field unless {@code recordRevision} is 0
  * @param recordRevision the revision whose only change wrote or removed the record; 0 if nothing is left out

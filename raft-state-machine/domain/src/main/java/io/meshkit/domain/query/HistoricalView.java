@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * in-memory overlay, using the previous version of each record from the journal (the change history).
  *
  * <p>This lets any node continue a paged list at the revision of its first page, even after a restart, with no snapshot
- * held between pages (ADR-0011). Records, indexes, the journal and the per-shard change histories are rolled back. The
- * only global metadata that is rolled back is the revision number.
+ * held between pages (docs/adr/state-machine.md). Records, indexes, the journal and the per-shard change histories are
+ * rolled back. The only global metadata that is rolled back is the revision number.
  */
 public final class HistoricalView {
     /** The most revisions that are undone; an older revision counts as compacted. */

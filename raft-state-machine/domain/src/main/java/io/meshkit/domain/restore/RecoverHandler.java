@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the internal command of disaster recovery, which turns the last known state of a lost quorum into the first
- * state of its successor (ADR-0037). It has three steps: LOAD stores the records of a backup, BEGIN advances all
- * counters and ends leases, and SHARDS_AFTER renews the shard epochs in batches.
+ * state of its successor (docs/adr/disaster-recovery.md). It has three steps: LOAD stores the records of a backup,
+ * BEGIN advances all counters and ends leases, and SHARDS_AFTER renews the shard epochs in batches.
  *
  * <p>Unlike a restore, a recovery keeps credentials and everything else that identifies the quorum. Application
  * leaderships and shard workers end, and shards get new epochs, because the lost quorum may have reassigned them since.

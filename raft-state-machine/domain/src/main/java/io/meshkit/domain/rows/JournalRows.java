@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Compresses and decompresses the rows of the journal, the stored change history (ADR-0003). An uncompressed ("whole")
- * row is a serialized {@link AuditEntry}, which holds each record before and after its change, and so repeats much. A
- * packed row leaves out the ranges that repeat earlier bytes of the same row.
+ * Compresses and decompresses the rows of the journal, the stored change history (docs/adr/state-machine.md). An
+ * uncompressed ("whole") row is a serialized {@link AuditEntry}, which holds each record before and after its change,
+ * and so repeats much. A packed row leaves out the ranges that repeat earlier bytes of the same row.
  *
  * <p>A packed row consists of a zero byte (with which no protobuf message begins), the size of the whole row, the
  * number of repeats, the three numbers of each {@link Repeat}, and the remaining bytes. Numbers are varints.

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 
 /**
  * Summarizes each block of {@link #BLOCK_REVISIONS} journal entries, so that a filter can skip the blocks in which
- * nothing matches (ADR-0003). Unlike an index, a summary is written only when its block gains a new actor, RPC or the
- * like, so most mutations write nothing for it.
+ * nothing matches (docs/adr/state-machine.md). Unlike an index, a summary is written only when its block gains a new
+ * actor, RPC or the like, so most mutations write nothing for it.
  *
  * <p>A summary is a row of the meta table that has the sorted 32-bit hashes of the block's terms. A block that began
  * before summaries were kept, or that has too many terms, has no summary and must be read.

@@ -16,7 +16,7 @@ public final class Tables {
      * rows that are inserted in random order.
      */
     public static final Table INDEX = Table.scattered("index");
-    /** Revision → audit entry, which is also the change feed (ADR-0003). */
+    /** Revision → audit entry, which is also the change feed (docs/adr/state-machine.md). */
     public static final Table JOURNAL = Table.appended("journal");
     /** Shard, revision → the shard's change at that revision. Also old versions of config documents. */
     public static final Table HISTORY = Table.scattered("history");
@@ -24,7 +24,8 @@ public final class Tables {
     public static final Table DEDUPE = Table.appended("dedupe");
     /**
      * An index of {@link #DEDUPE}, keyed by expiry time and row key. It is a separate table so that both are
-     * append-only in key order, which spares RocksDB from searching and rewriting older files (ADR-0021).
+     * append-only in key order, which spares RocksDB from searching and rewriting older files
+     * (docs/adr/state-machine.md).
      */
     public static final Table DEDUPE_EXPIRY = Table.appended("dedupe-expiry");
     /** Lease id → lease. */

@@ -9,7 +9,7 @@ import java.util.Optional;
  * defined outside the state machine and passed to it.
  *
  * <p>Every replica runs them when a document changes. The result must therefore depend only on the arguments, not on a
- * clock or the host, and be the same in all versions that run together in a quorum (ADR-0007).
+ * clock or the host, and be the same in all versions that run together in a quorum (docs/adr/clients.md).
  */
 @FunctionalInterface
 public interface DocumentRules {

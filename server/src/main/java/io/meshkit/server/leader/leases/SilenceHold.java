@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /**
  * Keeps peers from being removed while the leader hears from no lease holder at all, because the registry is then
  * probably cut off. Once it hears from one again, the others get the guard's window to return. Peers that die while
- * anyone else keeps renewing never start this hold, whatever their number (ADR-0009).
+ * anyone else keeps renewing never start this hold, whatever their number (docs/adr/coordination.md).
  *
  * <p>Callers must hold the {@code Lessor}'s lock.
  */

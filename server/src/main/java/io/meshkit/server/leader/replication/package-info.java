@@ -1,6 +1,6 @@
 /**
  * This node's side of asynchronous replication between regions. It reads the other regions as an ordinary client; the
- * decisions are made in {@link io.meshkit.domain.replication} (ADR-0031).
+ * decisions are made in {@link io.meshkit.domain.replication} (docs/adr/disaster-recovery.md).
  */
 @NullMarked
 package io.meshkit.server.leader.replication;

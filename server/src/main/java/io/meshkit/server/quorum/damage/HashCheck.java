@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * same log index. That finds records which were already wrong when their checksum was computed.
  *
  * <p>Each member checks only its own data. It reports its own data as corrupted only if, in two consecutive
- * comparisons, a majority of the voters runs its version and agrees on a different hash (ADR-0025).
+ * comparisons, a majority of the voters runs its version and agrees on a different hash (docs/adr/failures.md).
  */
 public final class HashCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HashCheck.class);

@@ -8,9 +8,9 @@ import io.meshkit.v1.CommandOutcome;
 import java.util.function.Supplier;
 
 /**
- * Limits the concurrency of expensive commands (ADR-0039). The state machine postpones a command that it cannot afford
- * at the moment, and this class retries such commands, two at a time and round-robin between principals. Every command
- * is first tried as if it were cheap, so ordinary ones never wait here. Thread-safe; blocks.
+ * Limits the concurrency of expensive commands (docs/adr/state-machine.md). The state machine postpones a command that
+ * it cannot afford at the moment, and this class retries such commands, two at a time and round-robin between
+ * principals. Every command is first tried as if it were cheap, so ordinary ones never wait here. Thread-safe; blocks.
  */
 public final class CostlyCommandQueue {
     /** At most two commands run at a time, and at most one per principal. */

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A clock that ignores large jumps of the system clock, so that a wrong wall time cannot expire credentials or delete
- * data (ADR-0004). It computes the expected time from the last trusted reading plus the elapsed monotonic time. If the
- * system clock is within {@link #TOLERANCE_MS} of the expected time, it returns the system time, and otherwise the
- * expected time. To accept a jump, call {@link #set}. Thread-safe.
+ * data (docs/adr/state-machine.md). It computes the expected time from the last trusted reading plus the elapsed
+ * monotonic time. If the system clock is within {@link #TOLERANCE_MS} of the expected time, it returns the system time,
+ * and otherwise the expected time. To accept a jump, call {@link #set}. Thread-safe.
  */
 public final class CheckedClock implements NodeClock {
     /** Two clocks are considered to agree if they differ by at most this much. */

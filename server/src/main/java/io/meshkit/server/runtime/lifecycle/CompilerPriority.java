@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Lowers the priority of C2, the JVM's optimizing compiler, so that it mostly uses CPU time that calls leave unused.
  * The JVM's own option would lower the priority of the fast compiler too, which a starting node needs. It has an effect
- * only on Linux, and with the flags that ADR-0052 explains.
+ * only on Linux, and with the flags of the launcher, which the CLI's {@code NodeFlags} explains.
  */
 public final class CompilerPriority implements ServerHook {
     private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);

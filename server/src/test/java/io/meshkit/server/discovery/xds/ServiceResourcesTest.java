@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the settings that override Envoy's defaults. ADR-0033 gives the reason for each. */
+/** Checks the settings that override Envoy's defaults. docs/adr/coordination.md gives the reason for each. */
 class ServiceResourcesTest {
     private final Service.Builder service = Service.newBuilder().setName("orders");
 
