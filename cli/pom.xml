@@ -310,7 +310,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The native command line, in target/dist/native (docs/operations/native.md). -->
+    <!-- The native command line, in target/dist/native (docs/operations/install.md). -->
     <profile>
       <id>native</id>
       <properties>

@@ -1,4 +1,4 @@
-# For `omnirelay probe run --config`; docs/operations/probes.md has all fields. canary and propagation need probes.canary-interval-ms on
+# For `omnirelay probe run --config`; docs/operations/monitoring.md has all fields. canary and propagation need probes.canary-interval-ms on
 # the nodes.
 probes:
   - {kind: reads, interval: 1m, timeout: 30s}

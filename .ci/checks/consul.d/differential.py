@@ -1,6 +1,6 @@
 """Sends the same random requests to MeshKit's agent and to Consul, and compares the answers.
 
-normalize(), STATUSES and keep_name_and_tags() hold every difference that is allowed. docs/reference/consul-api.md lists the same ones.
+normalize(), STATUSES and keep_name_and_tags() hold every difference that is allowed. docs/guides/consul.md lists the same ones.
 """
 import json
 import random

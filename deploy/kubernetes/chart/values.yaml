@@ -20,7 +20,7 @@ storage:
   # Empty means the default storage class.
   className: ""
 
-# A node also uses memory outside its heap, so change these two together (docs/operations/sizing.md).
+# A node also uses memory outside its heap, so change these two together (docs/operations/capacity.md).
 javaOptions: -Xms128m -Xmx1g
 resources:
   requests: {cpu: 500m, memory: 2Gi}

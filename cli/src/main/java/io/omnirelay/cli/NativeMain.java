@@ -33,7 +33,7 @@ public final class NativeMain {
         if (first > 0) {
             System.err.println(
                     "A native node cannot use the JVM options " + String.join(" ", unknownOptions)
-                            + ". Remove them from OMNIRELAY_SERVER_JAVA_OPTS, or run the node on the JVM; see docs/operations/native.md.");
+                            + ". Remove them from OMNIRELAY_SERVER_JAVA_OPTS, or run the node on the JVM; see docs/operations/install.md.");
             System.exit(ErrorCode.INVALID_REQUEST.exitCode());
         }
         try {

@@ -78,7 +78,7 @@ final class ProbeAgent {
         if (file.getProbesCount() == 0) {
             throw RegistryException.invalid(
                     configFile + " has no probes",
-                    "Add at least one probe. For an example, see docs/operations/probes.md");
+                    "Add at least one probe. For an example, see docs/operations/monitoring.md");
         }
         if (file.equals(activeConfig)) {
             return false;

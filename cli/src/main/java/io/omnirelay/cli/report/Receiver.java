@@ -41,7 +41,7 @@ public interface Receiver {
             return receivers;
         } catch (IllegalArgumentException e) {
             throw RegistryException.invalid(
-                    file + ": notify." + e.getMessage(), "For an example, see docs/operations/probes.md");
+                    file + ": notify." + e.getMessage(), "For an example, see docs/operations/monitoring.md");
         }
     }
 }

@@ -87,7 +87,7 @@ public record Distribution(String classPath, Path serverJar, List<String> cacheF
             throw new IOException("expected names such as node-1, but got " + nodes);
         }
         if (!nodes.isEmpty() && !Files.isExecutable(home().resolve("native/omnirelay"))) {
-            throw new IOException(home() + " has no native binary; see docs/operations/native.md");
+            throw new IOException(home() + " has no native binary; see docs/operations/install.md");
         }
         return new Distribution(classPath, serverJar, cacheFlags, Set.copyOf(nodes));
     }

@@ -116,6 +116,6 @@ public final class ProbeKinds {
     private static RegistryException invalidSpec(String name, IllegalArgumentException problem) {
         return RegistryException.invalid(
                 "probe '" + name + "': " + problem.getMessage(),
-                "For the probe kinds and their fields, see docs/operations/probes.md");
+                "For the probe kinds and their fields, see docs/operations/monitoring.md");
     }
 }
