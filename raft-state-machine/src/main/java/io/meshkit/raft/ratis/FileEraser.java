@@ -62,7 +62,7 @@ final class FileEraser {
                 liveStore.withStore(this::eraseIfNeeded);
             } catch (RuntimeException e) {
                 nextCheckNanos = System.nanoTime() + RETRY_NANOS;
-                if (request > 0) {
+                if (request > 0 && !liveStore.isClosed()) {
                     LOG.warn(
                             "Failed to remove purged content from this node's files; will retry. If this repeats, check the disk and its free space",
                             e);

@@ -25,9 +25,8 @@ final class LiveStore implements AutoCloseable {
 
     private volatile Generation currentGeneration;
 
-    /** @param afterClose runs once this first store is closed */
-    LiveStore(OrderedStore store, Runnable afterClose) {
-        this.currentGeneration = new Generation(store, afterClose);
+    LiveStore(OrderedStore store) {
+        this.currentGeneration = new Generation(store);
     }
 
     /** Returns the current store without counting a reference. Only for the apply thread, which also replaces it. */
@@ -119,10 +118,11 @@ final class LiveStore implements AutoCloseable {
         }
     }
 
-    /** Makes the other store the live one; the old one is closed when it has no more readers. */
-    void replace(OrderedStore newStore, Runnable afterClose) {
+    /** Makes the other store the live one. The old one is closed when it has no more readers, and then the action runs. */
+    void replace(OrderedStore newStore, Runnable afterOldIsClosed) {
         Generation oldGeneration = currentGeneration;
-        currentGeneration = new Generation(newStore, afterClose);
+        oldGeneration.afterClose = afterOldIsClosed;
+        currentGeneration = new Generation(newStore);
         oldGeneration.release();
     }
 
@@ -130,6 +130,10 @@ final class LiveStore implements AutoCloseable {
     @Override
     public void close() {
         currentGeneration.retire();
+    }
+
+    boolean isClosed() {
+        return currentGeneration.retired.get();
     }
 
     private Generation acquire() {
@@ -147,14 +151,13 @@ final class LiveStore implements AutoCloseable {
     /** One store and its reference count. Being the current store counts as one reference. */
     private static final class Generation {
         private final OrderedStore store;
-        private final Runnable afterClose;
         private final AtomicLong referenceCount = new AtomicLong(1);
         private final AtomicBoolean retired = new AtomicBoolean();
         private final AtomicBoolean closed = new AtomicBoolean();
+        private volatile Runnable afterClose = () -> {};
 
-        Generation(OrderedStore store, Runnable afterClose) {
+        Generation(OrderedStore store) {
             this.store = store;
-            this.afterClose = afterClose;
         }
 
         boolean tryAcquire() {

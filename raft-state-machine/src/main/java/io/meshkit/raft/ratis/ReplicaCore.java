@@ -106,7 +106,7 @@ record ReplicaCore(
         List<Table> tables = AppliedRow.addTableTo(dependencies.state().tables());
         StoreDirectories directories = new StoreDirectories(config.storeDirectory());
         OrderedStore store = dependencies.storeOpener().open(directories.recover(), tables);
-        LiveStore liveStore = new LiveStore(store, () -> {});
+        LiveStore liveStore = new LiveStore(store);
         openResources.push(liveStore);
         Optional<String> versionError = dependencies.state().checkStoreVersion(store);
         if (versionError.isPresent()) {

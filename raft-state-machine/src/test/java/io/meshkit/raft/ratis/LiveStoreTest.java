@@ -23,13 +23,13 @@ class LiveStoreTest {
 
     private final AtomicInteger closedFirst = new AtomicInteger();
     private final AtomicInteger closedSecond = new AtomicInteger();
-    private final LiveStore live = new LiveStore(store("old"), closedFirst::incrementAndGet);
+    private final LiveStore live = new LiveStore(store("old"));
 
     @Test
     void readersOfAReplacedStore_keepTheirViewAndTheLastOneClosesIt() {
         StoreSnapshot one = live.snapshot();
         StoreSnapshot two = live.snapshot();
-        live.replace(store("new"), closedSecond::incrementAndGet);
+        live.replace(store("new"), closedFirst::incrementAndGet);
         assertThat(value(one)).isEqualTo("old");
         one.close();
         one.close();
@@ -40,19 +40,18 @@ class LiveStoreTest {
         try (StoreSnapshot three = live.snapshot()) {
             assertThat(value(three)).isEqualTo("new");
         }
-        assertThat(closedSecond).hasValue(0);
     }
 
     @Test
     void storeWithoutReaders_isClosedWhenReplaced() {
-        live.replace(store("new"), closedSecond::incrementAndGet);
+        live.replace(store("new"), closedFirst::incrementAndGet);
         assertThat(closedFirst).hasValue(1);
     }
 
     @Test
     void replacedWhileUsed_isClosedAfterwards() {
         live.withStore(store -> {
-            live.replace(store("new"), closedSecond::incrementAndGet);
+            live.replace(store("new"), closedFirst::incrementAndGet);
             assertThat(closedFirst).hasValue(0);
             assertThat(store.get(TestState.ROWS, KEY)).isNotNull();
         });
@@ -62,13 +61,12 @@ class LiveStoreTest {
     @Test
     void replacedWhileVerified_isClosedAndTheNewOneIsVerified(@TempDir Path directory) {
         RocksDbStore next = RocksDbStore.open(directory.resolve("next"), List.of(TestState.ROWS));
-        live.replace(
-                RocksDbStore.open(directory.resolve("old"), List.of(TestState.ROWS)), closedSecond::incrementAndGet);
+        live.replace(RocksDbStore.open(directory.resolve("old"), List.of(TestState.ROWS)), () -> {});
         List<Integer> closedAtEachPiece = new ArrayList<>();
 
         live.verify(bytes -> {
             if (closedAtEachPiece.isEmpty()) {
-                live.replace(next, () -> {});
+                live.replace(next, closedSecond::incrementAndGet);
             }
             closedAtEachPiece.add(closedSecond.get());
         });
@@ -78,10 +76,10 @@ class LiveStoreTest {
     }
 
     @Test
-    void closed_refusesReadersAndClosesOnce() {
+    void closed_refusesReaders() {
         live.close();
         live.close();
-        assertThat(closedFirst).hasValue(1);
+        assertThat(live.isClosed()).isTrue();
         assertThatThrownBy(live::snapshot).isInstanceOf(StorageException.class);
     }
 

@@ -30,7 +30,7 @@ class PartialEntryCheckpointTest {
 
     private final RegistryStateMachine machine = new RegistryStateMachine();
     private final OrderedStore store = MemoryStore.create(RegistryStateMachine.TABLES);
-    private final LiveStore live = new LiveStore(store, () -> {});
+    private final LiveStore live = new LiveStore(store);
     private final LogEntry.Builder entry = LogEntry.newBuilder().setFormat(RegistryStateMachine.LOG_FORMAT);
 
     @TempDir
