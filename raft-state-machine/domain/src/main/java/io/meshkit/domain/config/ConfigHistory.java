@@ -20,6 +20,7 @@ import io.meshkit.storage.Table;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ConfigVersionRow;
 import io.meshkit.v1.RecordChange;
@@ -128,7 +129,11 @@ public final class ConfigHistory {
     }
 
     private static void add(SequencedMap<Long, Version> versions, ConfigVersionRow row) {
-        versions.putLast(revision(row.getConfig()), toVersion(row));
+        Version newer = versions.get(revision(row.getConfig()));
+        // A restore can bring a candidate back, so its release can end more than once. The latest state counts.
+        if (newer == null || newer.summary().getReleaseState() == ConfigReleaseState.CONFIG_RELEASE_STATE_UNSPECIFIED) {
+            versions.putLast(revision(row.getConfig()), toVersion(row));
+        }
     }
 
     /** Returns the version that a change adds to the history. A candidate is added when its release ends. */
