@@ -9,7 +9,10 @@ import io.meshkit.v1.ConfigDocument;
 import io.omnirelay.internal.config.InstanceIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Releases, copies and purges from the command line, on a real node. */
 class ConfigReleaseTest extends GrantedCredentials {
@@ -125,6 +128,43 @@ class ConfigReleaseTest extends GrantedCredentials {
         assertThat(run(copy).err())
                 .as("the target has changed since the review")
                 .contains("REVISION_MISMATCH");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"all,*", "some,some-*"})
+    void operatorOfDocuments_reviewsAndApprovesTheirChanges_butNoOthers(String team, String documents) throws Exception {
+        assertThat(grant(team, "--as operator --config " + documents).exitCode()).isZero();
+        ok("policies put " + team + " --rpc PatchConfig --config " + team + "-prod --require-approvals 1");
+        ok("policies put " + team + "-roles --rpc DeleteActionPolicy --require-approvals 1");
+        Files.writeString(state.resolve("new.yml"), "a: reviewed\n");
+        String own = requestApproval("config put " + team + "-prod -f @new.yml");
+        String other = requestApproval("policies delete " + team + " --yes");
+
+        assertThat(as(team).ok("mesh", "approvals", "review", own)).contains("a: reviewed");
+        as(team).ok("mesh", "approvals", "approve", own, "--yes");
+        ok("config put " + team + "-prod -f @new.yml --approval " + own);
+
+        assertThat(as(team).run("mesh", "approvals", "review", other).err()).contains("NOT_FOUND");
+        assertThat(as(team).run("mesh", "approvals", "approve", other, "--yes").err()).contains("FORBIDDEN");
+        assertThat(as(team).run("mesh", "approvals", "reject", other, "--yes").err()).contains("FORBIDDEN");
+    }
+
+    private String requestApproval(String command) {
+        Cli.Result result = run(command + " --request-approval");
+        return Pattern.compile("ap-\\d+").matcher(result.out() + result.err()).results().findFirst().orElseThrow().group();
+    }
+
+    @Test
+    void restoredRelease_isInTheHistoryWithItsLatestState() throws Exception {
+        write("put again", "a: 1\n");
+        write("release again", "a: 2\n");
+        ok("backup save @releasing.backup");
+        ok("config promote again");
+
+        ok("backup restore @releasing.backup --replace --skip-lease-wait");
+        assertThat(ok("config history again")).doesNotContain("promoted");
+        ok("config abort again");
+        assertThat(ok("config history again")).contains("aborted").doesNotContain("promoted");
     }
 
     @Test

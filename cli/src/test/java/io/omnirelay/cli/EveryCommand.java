@@ -95,6 +95,7 @@ final class EveryCommand {
             "probe run --config FILE/none",
             "probe report --data FILE",
             "mesh whoami",
+            "mesh approvals review a",
             "mesh run --id a --role r FILE",
             "mesh agent --file FILE",
             "mesh lock a FILE",

@@ -34,8 +34,11 @@ final class TeamBindings {
     private static final List<String> CONFIG_READ_RPCS = List.of("GetConfig", "WatchConfig");
     private static final List<String> CONFIG_INSPECTION_RPCS =
             List.of("GetConfigStatus", "GetConfigVersion", "ListConfig", "ListConfigHistory");
+
+    /** Approving adds no rights, because an approver must be allowed to make the change itself. */
     private static final List<String> CONFIG_WRITE_RPCS =
-            List.of("DeleteConfig", "PatchConfig", "PutConfig", "Transact");
+            List.of("ApproveMutation", "DeleteConfig", "PatchConfig", "PutConfig", "RejectMutation", "Transact");
+
     private static final List<String> LOCK_RPCS =
             List.of("Campaign", "GetLeadership", "KeepAlive", "ListLeases", "Resign", "WatchLeaderships");
     private static final List<String> LOCK_READ_RPCS = List.of("GetLeadership", "ListLeases", "WatchLeaderships");
