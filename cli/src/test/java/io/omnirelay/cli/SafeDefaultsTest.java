@@ -100,6 +100,17 @@ class SafeDefaultsTest extends GrantedCredentials {
         assertThat(bindings("jwt:dvae")).singleElement().matches(Binding::getBlocked);
     }
 
+    @Test
+    void end_ofADisplayName_blocksNobodyAndFails_evenIfForced() {
+        fails(NOT_FOUND, "access end gina@example.com --yes --force");
+        fails(NOT_FOUND, "access end Gina --yes --force");
+        assertThat(bindings("Gina")).isEmpty();
+
+        ok("access bindings create --principal gina@example.com --role mesh.read");
+        fails(NOT_FOUND, "access end gina@example.com --yes --force");
+        assertThat(bindings("gina@example.com")).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                 services | s | --retries 2 | --tls-san kept.example | --retries 0 | kept.example | tls

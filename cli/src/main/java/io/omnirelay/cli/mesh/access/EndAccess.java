@@ -27,6 +27,10 @@ import java.util.List;
  * credentials which the registry cannot revoke, because its groups may give it rights.
  */
 final class EndAccess {
+    private static final String NAME_HINT = "A person from an issuer is jwt.NAME:SUBJECT or jwt:SUBJECT, not a display"
+            + " name such as an email address, and a workload is its full SPIFFE id (spiffe://...). The output of"
+            + " omnirelay mesh audit list shows each principal after its display name.";
+
     private final MeshCommand mesh;
     private final String principal;
     private final boolean force;
@@ -34,6 +38,9 @@ final class EndAccess {
 
     /** These are several mutations, which cannot share a request id. */
     private final MutationOptions options;
+
+    /** Whether a credential or the audit history shows that a caller has this name. A binding can name anything. */
+    private boolean isKnownCaller;
 
     EndAccess(MeshCommand mesh, String principal, boolean force, MutationFlags flags) {
         this.mesh = mesh;
@@ -115,29 +122,43 @@ final class EndAccess {
         List<Binding> bindings = PrincipalAccess.listBindings(session.client(), principal);
         long certificates = countCertificates(session);
         int tokens = PrincipalAccess.listTokens(session.client(), principal).size();
-        if (bindings.size() + certificates + tokens == 0 && !force && !hasActedAsItself(session)) {
+        boolean isPrefixed = principal.contains(":");
+        isKnownCaller = certificates + tokens > 0
+                || ((isPrefixed || force || resemblesEmail()) && hasActedAsItself(session));
+        // A name without a prefix may be a display name, so --force alone is not enough to block it.
+        boolean mayBlock = isPrefixed ? force || isKnownCaller : force && isKnownCaller;
+        if (bindings.size() + certificates + tokens == 0 && !mayBlock) {
             throw RegistryException.of(
                     ErrorCode.NOT_FOUND,
                     "the principal " + principal + " has no bindings, tokens or certificates",
-                    "Check the name, which for a workload is its full SPIFFE id (spiffe://...). To block it anyway,"
-                            + " such as a person who has only the rights of a group, add --force.");
+                    NAME_HINT + (isPrefixed || isKnownCaller ? " To block exactly this name, add --force." : ""));
         }
         return describe(
                 bindings.stream().filter(binding -> !binding.getBlocked()).count(), certificates, tokens);
     }
 
+    private boolean resemblesEmail() {
+        return principal.contains("@") && !principal.contains(":");
+    }
+
     /** A person whose rights come only from a group is known only to the audit history. */
     private boolean hasActedAsItself(Session session) {
-        return principal.contains(":")
-                && session.client()
-                        .audit()
-                        .list(ListAuditRequest.newBuilder()
-                                .setActor(principal)
-                                .setDescending(true)
-                                .setPage(PageRequest.newBuilder().setSize(1))
-                                .build())
-                        .findAny()
-                        .isPresent();
+        try {
+            return session.client()
+                    .audit()
+                    .list(ListAuditRequest.newBuilder()
+                            .setActor(principal)
+                            .setDescending(true)
+                            .setPage(PageRequest.newBuilder().setSize(1))
+                            .build())
+                    .findAny()
+                    .isPresent();
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.FORBIDDEN) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private String describe(long bindings, long certificates, int tokens) {
@@ -180,6 +201,10 @@ final class EndAccess {
     }
 
     private void block(Session session) {
+        if (!isKnownCaller && resemblesEmail()) {
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND, "nobody was blocked, because no known caller is " + principal, NAME_HINT);
+        }
         // A dry run has not revoked the bindings, so the registry would object.
         if (!flags.changesNothing()) {
             session.call(
@@ -194,5 +219,10 @@ final class EndAccess {
                 .out()
                 .println((flags.changesNothing() ? "dry run, would block " : "blocked ") + principal
                         + " until it gets a new binding");
+        if (!isKnownCaller) {
+            mesh.streams()
+                    .note("found no credential or audit entry of " + principal
+                            + ", and the block applies only to exactly this name. " + NAME_HINT);
+        }
     }
 }
