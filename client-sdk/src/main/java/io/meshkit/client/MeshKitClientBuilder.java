@@ -62,7 +62,8 @@ public final class MeshKitClientBuilder {
      * Authenticates with a bearer token.
      *
      * @param token called before every attempt, so that the token can rotate; should be fast, and must be thread-safe.
-     *     While it blocks or throws, keep-alives, watches and retries use the last token, unless it is an expired JWT
+     *     While it blocks or throws, keep-alives, watches and retries use the last token, unless it is an expired JWT.
+     *     A watch treats a {@code RegistryException} with a retryable code as an outage, not as a refusal
      */
     public MeshKitClientBuilder bearerToken(Supplier<String> token) {
         this.token = token == null ? null : Registered.here(token);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -337,6 +338,41 @@ class WatchTest extends WatchedNodes {
         feed.put("a", "1");
         log.await("CHANGE@1");
         assertThat(node.authorizations()).containsExactly("Bearer token-1", "Bearer token-2");
+    }
+
+    @Test
+    void watch_tokenSupplierThatFailsTemporarily_triesAgain() throws Exception {
+        AtomicInteger calls = new AtomicInteger();
+        try (MeshKitClient client = clientWithSupplier(() -> {
+            if (calls.incrementAndGet() <= 3) {
+                throw RegistryException.of(ErrorCode.NO_QUORUM, "the provider is down", "");
+            }
+            return "token";
+        })) {
+            client.watch(PEERS, log);
+            log.await("SYNCED@0");
+        }
+    }
+
+    @Test
+    void watch_tokenSupplierWhoseSessionHasEnded_failsWithItsHint() throws Exception {
+        try (MeshKitClient client = clientWithSupplier(() -> {
+            throw RegistryException.of(ErrorCode.UNAUTHENTICATED, "the session has ended", "Sign in again.");
+        })) {
+            client.watch(PEERS, log);
+            assertThat(log.awaitFailure()).isInstanceOfSatisfying(RegistryException.class, failure -> {
+                assertThat(failure.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+                assertThat(failure.detail().getHint()).isEqualTo("Sign in again.");
+            });
+        }
+    }
+
+    private MeshKitClient clientWithSupplier(Supplier<String> token) {
+        return MeshKitClient.builder()
+                .endpoint(node("node-1").endpoint())
+                .ca(tls.ca())
+                .bearerToken(token)
+                .build();
     }
 
     @Test

@@ -108,7 +108,7 @@ public final class Session implements AutoCloseable {
             boolean followsPrimary) {
         ContextResolver resolver = ContextResolver.resolve(contextName, streams);
         ClientContext context = load(resolver.requireReadable());
-        SignIn.of(context).ifPresentOrElse(SignIn::refreshIfDue, () -> requireReadableToken(context));
+        SignIn.of(context).ifPresentOrElse(SignIn::requireSession, () -> requireReadableToken(context));
         // Tells the user which quorum is used if no option or environment variable selected it.
         resolver.noteImplicitSelection(streams);
         // If client.yaml names both a certificate and a token, print the SDK's warning as a note instead of logging it.

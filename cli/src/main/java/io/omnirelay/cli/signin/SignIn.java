@@ -110,6 +110,17 @@ public final class SignIn {
         }
     }
 
+    /** Like {@link #refreshIfDue}, but leaves a temporary failure to the calls, which a command may retry. */
+    public void requireSession() {
+        try {
+            refreshIfDue();
+        } catch (RegistryException e) {
+            if (!e.code().retryable()) {
+                throw e;
+            }
+        }
+    }
+
     private void refresh() throws IOException {
         // Another command may have refreshed the token in the meantime.
         State state = read();
@@ -134,9 +145,11 @@ public final class SignIn {
             if (state.isExpired()) {
                 String problem = "your token has expired, and refreshing it failed: "
                         + e.detail().getMessage();
+                // The code must be retryable, so that long-running commands outlast an outage of the provider.
                 throw hasEnded
                         ? signedOut(problem)
-                        : RegistryException.of(e.code(), problem, e.detail().getHint(), e);
+                        : RegistryException.of(
+                                ErrorCode.NO_QUORUM, problem, e.detail().getHint(), e);
             }
         }
     }
@@ -190,7 +203,8 @@ public final class SignIn {
             long endNanos = System.nanoTime() + LOCK_WAIT_MAX.toNanos();
             while (!tryWithLock(change) && isRequired) {
                 if (System.nanoTime() - endNanos > 0) {
-                    throw RegistryException.precondition(
+                    throw RegistryException.of(
+                            ErrorCode.OVERLOADED,
                             "another command has locked " + lockFile(tokenFile),
                             "Resume or end the omnirelay command that is stopped, and try again.");
                 }

@@ -234,12 +234,23 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
 
     private void onMissingCredential(RegistryException cause) {
         watches.opening().leave(wake);
+        boolean isTemporary = cause.code().retryable();
+        String hint = cause.detail().getHint();
         Failure failure = WatchStream.localFailure(
-                ErrorCode.UNAUTHENTICATED,
+                isTemporary ? cause.code() : ErrorCode.UNAUTHENTICATED,
                 "failed to get the bearer token: " + cause.detail().getMessage(),
-                "Check the client's token file or token supplier.");
+                (isTemporary || cause.code() == ErrorCode.UNAUTHENTICATED) && !hint.isEmpty()
+                        ? hint
+                        : "Check the client's token file or token supplier.");
         context.notifyCallEnded(new CallReport(spec.methodName(), null, null, failure.detail()));
-        onRefusal(new RegistryException(failure.detail()));
+        RegistryException problem = new RegistryException(failure.detail());
+        if (isTemporary && !supervision.isClosed()) {
+            supervision.failedBriefly(problem);
+            backOff(Backoff.nanos(context.retryPolicy(), rounds++));
+            signals.add(new WatchSignal.Disconnected(problem));
+        } else {
+            onRefusal(problem);
+        }
     }
 
     private void open(AttemptPermit permit, Metadata requestHeaders) {
