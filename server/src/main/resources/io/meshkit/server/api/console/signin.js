@@ -4,12 +4,32 @@ import {call, get, useToken} from './api.js';
 
 const FLOW = 'meshkit.flow';
 const SESSION = 'meshkit.session';
+const TAB = 'meshkit.tab';
+
+/** After a reload, the previous page may hold the tab's lock for a moment. */
+const LOCK_WAIT_MS = 1000;
 
 /** After a failed refresh, calls use the old token for this long, so that not each waits for the provider. */
 const RETRY_MS = 30_000;
 
 const stored = key => JSON.parse(sessionStorage.getItem(key));
 const store = (key, value) => sessionStorage.setItem(key, JSON.stringify(value));
+
+/** Takes a lock for as long as the page lives. Resolves to false if another page keeps it. */
+const hold = name => new Promise(resolve => navigator.locks
+    .request(name, {signal: AbortSignal.timeout(LOCK_WAIT_MS)}, () => new Promise(() => resolve(true)))
+    .catch(problem => resolve(problem.name !== 'TimeoutError')));
+
+/** A copied tab inherits the refresh token. It drops it, because a provider ends the session if both tabs use it. */
+async function claimTab() {
+  if (navigator.locks && !(stored(TAB) && await hold(stored(TAB)))) {
+    sessionStorage.removeItem(SESSION);
+    store(TAB, `${TAB}.${crypto.randomUUID()}`);
+    await hold(stored(TAB));
+  }
+}
+
+const claimed = claimTab();
 
 const step = (name, parameters) => call('POST', `meshkit/sign-in/${name}`,
     {isAnonymous: true, headers: {'x-meshkit-sign-in': new URLSearchParams(parameters).toString()}});
@@ -26,6 +46,7 @@ export async function startSignIn() {
 
 /** Exchanges the code for tokens, if the provider has just sent the browser back. */
 export async function finishSignIn() {
+  await claimed;
   const flow = stored(FLOW);
   const query = location.search.slice(1);
   if (flow && new URLSearchParams(query).has('state')) {
@@ -46,6 +67,7 @@ let refreshing = null;
 
 /** Refreshes the token in the last third of its lifetime. Waits for that only if the token has expired. */
 export async function refreshIfDue() {
+  await claimed;
   const session = stored(SESSION);
   if (session && Date.now() >= session.refreshAt) {
     refreshing ??= step('refresh', {refreshToken: session.refreshToken})
