@@ -76,10 +76,10 @@ export function who(principal = '') {
   return name;
 }
 
-/** A person's display name. It never takes the place of another principal's name in a filter. */
+/** A person's display name, with the principal, because any issuer can claim any display name. */
 export function named(principal, name) {
   principals.set(name, principals.get(name) ?? principal);
-  return name;
+  return `${name} (${who(principal)})`;
 }
 
 /** The principal that a typed name stands for, which may be a short one. */
