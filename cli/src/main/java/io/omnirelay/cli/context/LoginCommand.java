@@ -22,6 +22,7 @@ import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.tls.PemMaterial;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,7 @@ public final class LoginCommand implements Callable<Integer> {
         try (SignInClient client = new SignInClient(source)) {
             Map<String, String> registry = client.describe();
             if (selectedFile != null && name == null && SignIn.of(source).isPresent()) {
+                revokePrevious(source);
                 SignIn.create(source, signIn(client));
                 greet(selectedFile, source);
             } else {
@@ -101,6 +103,9 @@ public final class LoginCommand implements Callable<Integer> {
                         name == null ? SignInClient.require(registry, "clusterName") : name,
                         SignInClient.require(registry, "clusterId"),
                         streams);
+                if (Files.exists(target.clientYaml())) {
+                    revokePrevious(Session.load(target.clientYaml()));
+                }
                 Map<String, String> tokens = signIn(client);
                 ClientContext context = target.write(source);
                 SignIn.create(context, tokens);
@@ -112,6 +117,21 @@ public final class LoginCommand implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    /** This precedes the new sign-in, because a provider may revoke all tokens of the same browser session. */
+    private void revokePrevious(ClientContext context) {
+        SignIn.of(context).ifPresent(previous -> previous.revokeRefreshToken(token -> revoke(context, token)));
+    }
+
+    private boolean revoke(ClientContext context, String refreshToken) {
+        try (SignInClient client = new SignInClient(context)) {
+            return client.revoke(refreshToken);
+        } catch (RegistryException e) {
+            streams.note(
+                    "your previous refresh token was not revoked: " + e.detail().getMessage());
+            return false;
+        }
     }
 
     private void checkOptions() {

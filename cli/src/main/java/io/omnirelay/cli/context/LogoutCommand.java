@@ -10,7 +10,6 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.signin.SignIn;
 import io.omnirelay.cli.signin.SignInClient;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,8 +52,7 @@ public final class LogoutCommand implements Callable<Integer> {
     private void revoke(ClientContext context, String refreshToken) {
         String problem = "the provider does not offer that";
         try (SignInClient client = new SignInClient(context)) {
-            if (Boolean.parseBoolean(
-                    client.take("revoke", Map.of("refreshToken", refreshToken)).get("revoked"))) {
+            if (client.revoke(refreshToken)) {
                 return;
             }
         } catch (RegistryException e) {

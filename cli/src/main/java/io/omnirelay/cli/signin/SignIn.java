@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /**
  * The tokens that {@code omnirelay login} has stored beside a client.yaml. The ID token is the context's ordinary token
@@ -152,6 +153,19 @@ public final class SignIn {
                                 ErrorCode.NO_QUORUM, problem, e.detail().getHint(), e);
             }
         }
+    }
+
+    /**
+     * Forgets the refresh token, if there is one and the revoker returns true for it. The ID token stays until it
+     * expires.
+     */
+    public void revokeRefreshToken(Predicate<String> revoker) {
+        withLock(true, () -> {
+            State state = readIfPresent().orElse(null);
+            if (state != null && !state.refreshToken().isEmpty() && revoker.test(state.refreshToken())) {
+                write(new State(state.expiresAtMs(), state.expiresAtMs(), ""));
+            }
+        });
     }
 
     /** Deletes the tokens, and returns the refresh token, or an empty string if there is none. */

@@ -43,6 +43,12 @@ public final class SignInClient implements AutoCloseable {
         return call("POST", PATH + "/" + step, Map.of("x-meshkit-sign-in", List.of(form)));
     }
 
+    /** Has the provider revoke a refresh token. Returns false if it does not offer that. */
+    public boolean revoke(String refreshToken) {
+        return Boolean.parseBoolean(
+                take("revoke", Map.of("refreshToken", refreshToken)).get("revoked"));
+    }
+
     /** Returns a value that the response must have. */
     public static String require(Map<String, String> response, String name) {
         String value = response.get(name);
