@@ -290,7 +290,7 @@ class SignInIT {
 
         dave.setTimes(0, 0);
         assertThat(dave.cli().run("mesh", "peers", "list").err())
-                .contains("your token has expired", "is not available", "Try again later");
+                .contains("your token has expired", "is not available", "try again later");
         assertThat(dave.cli().run("login").err()).contains("is not available");
         assertThat(dave.cli().run("logout").err()).contains("deleted but not revoked");
         admin.ok("mesh", "peers", "list");

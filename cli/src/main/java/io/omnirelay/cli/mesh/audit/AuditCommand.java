@@ -54,7 +54,12 @@ public final class AuditCommand {
             })
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--actor", paramLabel = "PRINCIPAL") @Nullable String actor,
+            @Option(
+                            names = "--actor",
+                            paramLabel = "PRINCIPAL",
+                            description = "The principal, such as jwt.NAME:SUBJECT, not the display name.")
+                    @Nullable
+                    String actor,
             @Option(
                             names = "--kind",
                             paramLabel = "KIND",

@@ -218,12 +218,17 @@ public final class OidcFlows {
                         OAuth2Error.ACCESS_DENIED,
                         DeviceAuthorizationGrantError.EXPIRED_TOKEN)
                 .anyMatch(error::equals);
+        boolean isMisconfigured = Stream.of(
+                        OAuth2Error.INVALID_CLIENT, OAuth2Error.UNAUTHORIZED_CLIENT, OAuth2Error.INVALID_SCOPE)
+                .anyMatch(error::equals);
+        String check = " check that " + clientId + " is a public client that may use this flow and its scopes.";
         return RegistryException.of(
                 isFinal ? ErrorCode.UNAUTHENTICATED : ErrorCode.PRECONDITION_FAILED,
                 issuer() + " refused the request: " + reason,
                 isFinal
                         ? "Sign in again."
-                        : "Try again later. If this repeats, have an administrator check that " + clientId
-                                + " is a public client that may use this flow and its scopes.");
+                        : isMisconfigured
+                                ? "Have an administrator" + check
+                                : "Try again later. If this repeats, have an administrator" + check);
     }
 }

@@ -108,8 +108,9 @@ public final class SignInRoutes {
         } catch (IOException | ParseException e) {
             throw RegistryException.precondition(
                     "the provider " + flows.issuer() + " is not available: " + e.getMessage(),
-                    "Try again later. Certificates and the registry's own tokens still work. If the provider is up,"
-                            + " have an administrator check the nodes' authentication settings.");
+                    "If the provider is up, have an administrator check the issuer in the nodes' authentication"
+                            + " settings. Otherwise try again later. Certificates and the registry's own tokens still"
+                            + " work.");
         } finally {
             steps.release();
         }
