@@ -132,8 +132,10 @@ class ConfigReleaseTest extends GrantedCredentials {
 
     @ParameterizedTest
     @CsvSource({"all,*", "some,some-*"})
-    void operatorOfDocuments_reviewsAndApprovesTheirChanges_butNoOthers(String team, String documents) throws Exception {
-        assertThat(grant(team, "--as operator --config " + documents).exitCode()).isZero();
+    void operatorOfDocuments_reviewsAndApprovesTheirChanges_butNoOthers(String team, String documents)
+            throws Exception {
+        assertThat(grant(team, "--as operator --config " + documents).exitCode())
+                .isZero();
         ok("policies put " + team + " --rpc PatchConfig --config " + team + "-prod --require-approvals 1");
         ok("policies put " + team + "-roles --rpc DeleteActionPolicy --require-approvals 1");
         Files.writeString(state.resolve("new.yml"), "a: reviewed\n");
@@ -145,13 +147,20 @@ class ConfigReleaseTest extends GrantedCredentials {
         ok("config put " + team + "-prod -f @new.yml --approval " + own);
 
         assertThat(as(team).run("mesh", "approvals", "review", other).err()).contains("NOT_FOUND");
-        assertThat(as(team).run("mesh", "approvals", "approve", other, "--yes").err()).contains("FORBIDDEN");
-        assertThat(as(team).run("mesh", "approvals", "reject", other, "--yes").err()).contains("FORBIDDEN");
+        assertThat(as(team).run("mesh", "approvals", "approve", other, "--yes").err())
+                .contains("FORBIDDEN");
+        assertThat(as(team).run("mesh", "approvals", "reject", other, "--yes").err())
+                .contains("FORBIDDEN");
     }
 
     private String requestApproval(String command) {
         Cli.Result result = run(command + " --request-approval");
-        return Pattern.compile("ap-\\d+").matcher(result.out() + result.err()).results().findFirst().orElseThrow().group();
+        return Pattern.compile("ap-\\d+")
+                .matcher(result.out() + result.err())
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
     }
 
     @Test
@@ -161,7 +170,7 @@ class ConfigReleaseTest extends GrantedCredentials {
         ok("backup save @releasing.backup");
         ok("config promote again");
 
-        ok("backup restore @releasing.backup --replace --skip-lease-wait");
+        ok("backup restore @releasing.backup --replace --skip-lease-wait --former @former.backup");
         assertThat(ok("config history again")).doesNotContain("promoted");
         ok("config abort again");
         assertThat(ok("config history again")).contains("aborted").doesNotContain("promoted");

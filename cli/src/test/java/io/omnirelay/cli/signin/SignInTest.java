@@ -18,8 +18,7 @@ class SignInTest {
     void revokeRefreshToken_forgetsItOnlyIfRevoked_andKeepsTheIdToken(boolean isRevoked, @TempDir Path directory) {
         Path tokenFile = directory.resolve(SignIn.TOKEN_FILE);
         Endpoint node = new Endpoint("node-1", "localhost", 1, 2);
-        ClientContext context =
-                new ClientContext("local", "", List.of(node), null, null, null, tokenFile);
+        ClientContext context = new ClientContext("local", "", List.of(node), null, null, null, tokenFile);
         SignIn.create(context, Map.of("token", "id", "refreshToken", "old", "lifetimeMs", "3600000"));
         SignIn signIn = SignIn.of(context).orElseThrow();
 

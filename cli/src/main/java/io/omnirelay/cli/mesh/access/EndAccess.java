@@ -123,8 +123,8 @@ final class EndAccess {
         long certificates = countCertificates(session);
         int tokens = PrincipalAccess.listTokens(session.client(), principal).size();
         boolean isPrefixed = principal.contains(":");
-        isKnownCaller = certificates + tokens > 0
-                || ((isPrefixed || force || resemblesEmail()) && hasActedAsItself(session));
+        isKnownCaller =
+                certificates + tokens > 0 || ((isPrefixed || force || resemblesEmail()) && hasActedAsItself(session));
         // A name without a prefix may be a display name, so --force alone is not enough to block it.
         boolean mayBlock = isPrefixed ? force || isKnownCaller : force && isKnownCaller;
         if (bindings.size() + certificates + tokens == 0 && !mayBlock) {
@@ -203,7 +203,9 @@ final class EndAccess {
     private void block(Session session) {
         if (!isKnownCaller && resemblesEmail()) {
             throw RegistryException.of(
-                    ErrorCode.NOT_FOUND, "nobody was blocked, because no known caller is " + principal, NAME_HINT);
+                    ErrorCode.NOT_FOUND,
+                    "no principal was blocked, because no known caller is " + principal,
+                    NAME_HINT);
         }
         // A dry run has not revoked the bindings, so the registry would object.
         if (!flags.changesNothing()) {

@@ -150,7 +150,7 @@ record Documents(MeshCommand mesh, Session session) {
                         "version " + versionNumber + " is not in the retained history of config " + name,
                         historyHint(name))
                 : RegistryException.invalid(
-                        "config " + name + " was deleted and created again, so it has a version " + versionNumber
+                        "config " + name + " was created again or restored, so it has a version " + versionNumber
                                 + " at each of the revisions " + revisions,
                         "Choose one with " + option + " REVISION. " + historyHint(name));
     }

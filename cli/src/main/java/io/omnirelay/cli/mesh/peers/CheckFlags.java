@@ -38,7 +38,7 @@ final class CheckFlags {
     @Option(
             names = "--check-ca",
             paramLabel = "FILE",
-            description = "The CA certificates for https and grpcs checks. Default: those of the Java runtime.")
+            description = "The CA certificates for https and grpcs checks. Default: those of the host and of Java.")
     @Nullable
     String ca;
 

@@ -41,9 +41,10 @@ public final class ApprovalsCommand {
                 response -> response.getReviewsList().stream()
                         .filter(review -> review.getApproval().getId().equals(id))
                         .findFirst()
-                        .orElseThrow(() -> RegistryException.of(
-                                ErrorCode.NOT_FOUND,
-                                "there is no open approval request " + id + " that you may see",
-                                "Check the id with the requester. It may have been used or rejected, or have expired.")));
+                        .orElseThrow(
+                                () -> RegistryException.of(
+                                        ErrorCode.NOT_FOUND,
+                                        "there is no open approval request " + id + " that you may see",
+                                        "Check the id with the requester. It may have been used or rejected, or have expired.")));
     }
 }
