@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.WatchOptions;
 import io.meshkit.v1.WatchPeersRequest;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +108,34 @@ class InformerTest {
 
     private InformerBuilder<Peer> builder() {
         return Informer.peers(client, PEERS).handler(reported).index("role", peer -> List.of(peer.getRole()));
+    }
+
+    @Test
+    void tokenThatExpires_whileItsSupplierHangs_isAnOutageAndNoRefusal() throws Exception {
+        Semaphore tokens = new Semaphore(1);
+        try (MeshKitClient signedIn = MeshKitClient.builder()
+                        .endpoint(node.endpoint())
+                        .ca(tls.ca())
+                        .bearerToken(() -> {
+                            tokens.acquireUninterruptibly();
+                            // The claims are {"exp":1}.
+                            return "e30.eyJleHAiOjF9.AA";
+                        })
+                        .build();
+                Informer<Peer> informer = Informer.peers(signedIn, PEERS).start()) {
+            assertThat(informer.awaitSynced(SOON)).isTrue();
+            feed.failAll(ErrorCode.FORBIDDEN);
+            try {
+                Await.until(() -> informer.taskStatus().lastProblem() != null);
+                assertThat(informer.taskStatus().lastProblem())
+                        .extracting(RegistryException::code)
+                        .isEqualTo(ErrorCode.NO_QUORUM);
+            } finally {
+                tokens.release(100);
+            }
+            feed.put("a", "gateway");
+            Await.until(() -> informer.get("a").isPresent());
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.meshkit.client.internal.calls;
 
 import io.grpc.Metadata;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Supervision;
@@ -125,7 +126,15 @@ public final class BearerTokens {
             if (pending != null && (now - pendingSinceNanos < HUNG_NANOS || threads >= THREADS_MAX)) {
                 // If the wait for that call is over, an application's call may have fetched a newer token since.
                 Token token = last;
-                return pending.isDone() && token != null ? CompletableFuture.completedFuture(token.text()) : pending;
+                if (!pending.isDone() || token == null) {
+                    return pending;
+                }
+                return token.isExpiredJwt()
+                        ? CompletableFuture.failedFuture(RegistryException.of(
+                                ErrorCode.NO_QUORUM,
+                                "the token has expired, and the token supplier has not yet returned a new one",
+                                "Check the issuer of the tokens."))
+                        : CompletableFuture.completedFuture(token.text());
             }
             result = pending == null || pending.isDone() ? new CompletableFuture<>() : pending;
             pending = result;

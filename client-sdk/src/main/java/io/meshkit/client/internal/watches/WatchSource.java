@@ -433,7 +433,11 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
             }
             return;
         }
-        supervision.failedBriefly(cause);
+        // A stream also ends when its token expires. Only the next attempt shows whether the access is refused.
+        supervision.failedBriefly(
+                failure.code() == ErrorCode.FORBIDDEN || failure.code() == ErrorCode.UNAUTHENTICATED
+                        ? RegistryException.of(ErrorCode.NO_QUORUM, detail.getMessage(), detail.getHint(), cause)
+                        : cause);
         signals.add(new WatchSignal.Disconnected(cause));
         if (reason != null) {
             restart(reason, detail.getMessage());
