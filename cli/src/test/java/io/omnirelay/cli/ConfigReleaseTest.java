@@ -164,16 +164,20 @@ class ConfigReleaseTest extends GrantedCredentials {
     }
 
     @Test
-    void restoredRelease_isInTheHistoryWithItsLatestState() throws Exception {
+    void restoredRelease_isInTheHistoryWithItsLatestState_andRollbackSkipsWhatTheRestoreUndid() throws Exception {
+        write("put again", "a: 0\n");
         write("put again", "a: 1\n");
         write("release again", "a: 2\n");
         ok("backup save @releasing.backup");
         ok("config promote again");
+        write("put again", "a: 3\n");
 
         ok("backup restore @releasing.backup --replace --skip-lease-wait --former @former.backup");
         assertThat(ok("config history again")).doesNotContain("promoted");
         ok("config abort again");
         assertThat(ok("config history again")).contains("aborted").doesNotContain("promoted");
+        ok("config rollback again");
+        assertThat(ok("config get again")).isEqualTo("a: 0\n");
     }
 
     @Test

@@ -104,6 +104,12 @@ public final class RollbackCommand implements Callable<Integer> {
             Documents.requireNoRelease(existing);
             List<ConfigVersion> newestFirst = session.client().config().history(name).stream()
                     .filter(RollbackCommand::wasCurrent)
+                    // The history also has the versions that restoring a backup has undone.
+                    .dropWhile(version -> existing != null
+                            && version.getRevision()
+                                    != ConfigReleases.current(existing)
+                                            .getMeta()
+                                            .getModRevision())
                     .toList();
             if (newestFirst.size() < 2 || newestFirst.get(1).getDeleted()) {
                 throw RegistryException.precondition(
@@ -117,12 +123,8 @@ public final class RollbackCommand implements Callable<Integer> {
                 flags.createsOnly = true;
             } else if (flags.ifMatch.isEmpty()) {
                 // A release changes the etag without making a new current version.
-                boolean isSameVersion = existing != null
-                        && ConfigReleases.current(existing).getMeta().getModRevision() == current.getRevision();
-                flags.ifMatch = Long.toString(
-                        existing != null && isSameVersion
-                                ? existing.getMeta().getModRevision()
-                                : current.getRevision());
+                flags.ifMatch =
+                        Long.toString(existing != null ? existing.getMeta().getModRevision() : current.getRevision());
             }
             config.mesh
                     .streams()
