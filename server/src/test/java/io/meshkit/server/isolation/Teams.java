@@ -13,6 +13,7 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.CampaignResponse;
+import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.IssueTokenResponse;
 import io.meshkit.v1.ListLeasesResponse;
 import io.meshkit.v1.PeerMutationResponse;
@@ -137,6 +138,9 @@ final class Teams implements AutoCloseable {
                 String.valueOf(worker.getWorker().getLease().getId());
             case CampaignResponse campaign -> String.valueOf(campaign.getLeaseId());
             case RebalancePlanMutationResponse plan -> plan.getRebalancePlan().getId();
+            case ConfigMutationResponse config
+            when config.getConfig().hasRelease() ->
+                String.valueOf(config.getResult().getRevision());
             default -> Answer.approvalId(response);
         };
     }
