@@ -133,13 +133,15 @@ final class ReportStore {
     private final Map<String, PrincipalUsage> usageByPrincipal = new HashMap<>();
     private long bytes;
     private long lastSweepMs;
-    private Set<String> documentsWithRelease = Set.of();
 
     /**
      * When the last dropped report would have expired, by the hash of its document's name. The size is fixed because
      * clients can report on any number of names. A collision causes only a needless warning.
      */
     private final long[] incompleteUntilMs = new long[DROP_SLOTS];
+
+    /** The same for exactly the documents that have a release, which another document's reports must not hold up. */
+    private final Map<String, Long> documentsWithRelease = new HashMap<>();
 
     /**
      * Creates an empty store.
@@ -160,7 +162,7 @@ final class ReportStore {
         int dropped = 0;
         long intervalMs = incomingReports.stream()
                         .anyMatch(report ->
-                                report.getAcceptsCandidates() && documentsWithRelease.contains(report.getName()))
+                                report.getAcceptsCandidates() && documentsWithRelease.containsKey(report.getName()))
                 ? Math.clamp(RELEASE_INTERVAL_MS_PER_REPORT * reports.size(), RELEASE_INTERVAL_MS_MIN, INTERVAL_MS)
                 : INTERVAL_MS;
         for (ConfigReport report : incomingReports) {
@@ -186,6 +188,7 @@ final class ReportStore {
                             : null);
             if (!add(usage, newReport, freedBytes) && !add(usage, newReport.withoutReason(), freedBytes)) {
                 incompleteUntilMs[dropSlot(key.document())] = now + TTL_MS;
+                documentsWithRelease.replace(key.document(), now + TTL_MS);
                 dropped++;
             }
         }
@@ -196,7 +199,8 @@ final class ReportStore {
     }
 
     synchronized void setDocumentsWithRelease(Set<String> names) {
-        documentsWithRelease = names;
+        documentsWithRelease.keySet().retainAll(names);
+        names.forEach(name -> documentsWithRelease.putIfAbsent(name, incompleteUntilMs[dropSlot(name)]));
     }
 
     /** Returns the document's unexpired reports, sorted by principal and instance. */
@@ -212,7 +216,8 @@ final class ReportStore {
                 liveReports.add(report);
             }
         }
-        return new DocumentReports(liveReports, now < incompleteUntilMs[dropSlot(document)]);
+        long untilMs = documentsWithRelease.getOrDefault(document, incompleteUntilMs[dropSlot(document)]);
+        return new DocumentReports(liveReports, now < untilMs);
     }
 
     private static int dropSlot(String document) {

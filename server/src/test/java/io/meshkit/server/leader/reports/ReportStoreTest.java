@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.v1.ConfigReport;
 import io.meshkit.v1.ConfigVersionId;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +95,18 @@ class ReportStoreTest {
         assertThat(store.reportsFor("shop").isIncomplete()).isTrue();
         nowMs.incrementAndGet();
         assertThat(store.reportsFor("shop").isIncomplete()).isFalse();
+    }
+
+    @Test
+    void documentWithARelease_isIncompleteOnlyIfItsOwnReportIsDropped() {
+        store.setDocumentsWithRelease(Set.of("Aa"));
+        fill("a");
+
+        // Both names have the same hash.
+        assertThat(put("a", report("BB", "dropped-instance"))).isFalse();
+        assertThat(store.reportsFor("Aa").isIncomplete()).isFalse();
+        assertThat(put("a", report("Aa", "dropped-instance"))).isFalse();
+        assertThat(store.reportsFor("Aa").isIncomplete()).isTrue();
     }
 
     @Test
