@@ -96,10 +96,13 @@ public final class ApprovalReviews {
         try (Cursor cursor = Range.ofRecordKind(APPROVAL.tag()).scan(view)) {
             while (cursor.next()) {
                 Approval approval = APPROVAL.read(cursor.value());
+                boolean mayRead = isRequester(approval) || mayRead(APPROVAL, approval);
+                if (mayRead && !Approvals.matches(search, approval)) {
+                    continue;
+                }
                 boolean mayReject = mayReject(approval);
                 // The search comes last, so that the time of a call says nothing about the text of a hidden request.
-                if (!(mayReject || isRequester(approval) || mayRead(APPROVAL, approval))
-                        || !Approvals.matches(search, approval)) {
+                if (!mayRead && !(mayReject && Approvals.matches(search, approval))) {
                     continue;
                 }
                 if (response.getReviewsCount() == REVIEWS_MAX || responseBytes >= RESPONSE_BYTES) {
@@ -216,7 +219,10 @@ public final class ApprovalReviews {
                     .build();
             var unused = dryRun(Requests.withOptions(mutation, unconditional), changes::add);
         }
-        if (withChanges && changes.stream().allMatch(this::mayRead) && hasRoomFor(changes)) {
+        // The dry runs cost as much if the changes are not sent, so they always count.
+        long bytes = bytesOf(changes);
+        responseBytes += bytes;
+        if (withChanges && bytes <= RESPONSE_BYTES && changes.stream().allMatch(this::mayRead)) {
             changes.forEach(change -> review.addChanges(Bytes.parse(RecordChange.parser(), Bytes.of(change))));
         }
         if (review.hasProblem()) {
@@ -256,14 +262,9 @@ public final class ApprovalReviews {
         return dryRuns.run(Operations.wrap(asDryRun, grants.caller()), changes);
     }
 
-    private boolean hasRoomFor(List<RecordChange> changes) {
+    private static long bytesOf(List<RecordChange> changes) {
         AuditEntry entry = AuditEntry.newBuilder().addAllChanges(changes).build();
-        long bytes = entry.getSerializedSize() + EncodedDocuments.countValues(entry) * EncodedDocuments.VALUE_BYTES;
-        if (bytes > RESPONSE_BYTES) {
-            return false;
-        }
-        responseBytes += bytes;
-        return true;
+        return entry.getSerializedSize() + EncodedDocuments.countValues(entry) * EncodedDocuments.VALUE_BYTES;
     }
 
     private boolean mayRead(RecordChange change) {
