@@ -14,12 +14,13 @@ import io.omnirelay.transport.Route;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ public final class SignInRoutes {
 
     private static final String HEADER = "x-meshkit-sign-in";
 
-    /** Limits what callers without a credential can have waiting for the provider. */
+    /** Limits what callers without a credential can have waiting for the provider. One host gets half of it. */
     private static final int CONCURRENT_STEPS_MAX = 8;
 
     private static final Map<String, Step> STEPS = Map.of(
@@ -50,7 +51,9 @@ public final class SignInRoutes {
             PATH + "/revoke", (flows, form) -> flows.revoke(new RefreshToken(form.get("refreshToken"))));
 
     private final @Nullable OidcFlows flows;
-    private final Semaphore steps = new Semaphore(CONCURRENT_STEPS_MAX);
+
+    /** The host of each step that is running. Guarded by this. */
+    private final List<Object> runningSteps = new ArrayList<>();
 
     private interface Step {
         Mapping take(OidcFlows flows, Form form) throws IOException, InterruptedException, ParseException;
@@ -94,7 +97,8 @@ public final class SignInRoutes {
         if (form == null) {
             throw malformed("is missing");
         }
-        if (!steps.tryAcquire()) {
+        Object host = request.remote() instanceof InetSocketAddress address ? address.getAddress() : request.remote();
+        if (!tryBegin(host)) {
             throw RegistryException.of(
                     ErrorCode.OVERLOADED,
                     "too many sign-ins are waiting for " + flows.issuer(),
@@ -112,8 +116,18 @@ public final class SignInRoutes {
                             + " settings. Otherwise try again later. Certificates and the registry's own tokens still"
                             + " work.");
         } finally {
-            steps.release();
+            end(host);
         }
+    }
+
+    private synchronized boolean tryBegin(Object host) {
+        return runningSteps.size() < CONCURRENT_STEPS_MAX
+                && Collections.frequency(runningSteps, host) < CONCURRENT_STEPS_MAX / 2
+                && runningSteps.add(host);
+    }
+
+    private synchronized void end(Object host) {
+        runningSteps.remove(host);
     }
 
     private static Route.Response json(Mapping body) {
