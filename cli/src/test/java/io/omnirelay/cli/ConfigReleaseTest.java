@@ -18,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigReleaseTest extends GrantedCredentials {
     record Settings(int port) {}
 
+    record Letter(int a) {}
+
     private Cli.Result run(String command) {
         return admin.run(("mesh " + command.replace("@", state + "/")).split(" "));
     }
@@ -178,6 +180,47 @@ class ConfigReleaseTest extends GrantedCredentials {
         assertThat(ok("config history again")).contains("aborted").doesNotContain("promoted");
         ok("config rollback again");
         assertThat(ok("config get again")).isEqualTo("a: 0\n");
+    }
+
+    @Test
+    void earlierExportsAndBackups_doNotBringAPurgedVersionBack() throws Exception {
+        write("put mail", "a: swordfish\n");
+        Files.writeString(state.resolve("mail.yaml"), exportOf("mail", "swordfish"));
+        ok("backup save @leaked.backup");
+        write("put mail", "a: fixed\n");
+        ok("config purge mail --versions 1 --reason leak --yes");
+
+        assertThat(run("apply @mail.yaml").toString()).contains("may hold a purged version");
+        assertThat(run("backup restore @leaked.backup --replace --dry-run").err())
+                .contains("purged version of config mail");
+        assertThat(ok("config get mail")).isEqualTo("a: fixed\n");
+        ok("backup restore @leaked.backup --replace --dry-run --restore-purged");
+        assertThat(run("backup restore @leaked.backup --replace --dry-run --restore-purged --former @leaked.backup")
+                        .err())
+                .contains("already exists");
+
+        Files.writeString(state.resolve("mail.yaml"), exportOf("mail", "checked"));
+        ok("apply @mail.yaml --override operator");
+        Files.writeString(state.resolve("mail.yaml"), exportOf("mail", "next"));
+        ok("apply @mail.yaml");
+    }
+
+    @Test
+    void earlierExport_doesNotUndoAReleaseThatWasPromotedByItself() throws Exception {
+        write("put auto", "a: 1\n");
+        Files.writeString(state.resolve("auto.yaml"), exportOf("auto", "1"));
+        try (LiveConfig<Letter> live = operator.config().watch("auto", Letter.class)) {
+            write("release auto --steps 100 --wait 0s", "a: 2\n");
+            Await.until(() -> ok("config history auto").contains("promoted"));
+
+            assertThat(run("apply @auto.yaml").toString()).contains("would undo a later decision");
+            assertThat(live.get().a()).isEqualTo(2);
+        }
+    }
+
+    private static String exportOf(String name, String value) {
+        return "apiVersion: meshkit.io/v1\nkind: Mesh\nconfig: [{name: %s, text: {format: yaml, content: \"a: %s\\n\"}}]\n"
+                .formatted(name, value);
     }
 
     @Test

@@ -1,10 +1,15 @@
 package io.omnirelay.cli.mesh.backup;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.domain.config.ConfigPurgeKind;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.CountAuditRequest;
+import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.MutationOptions;
@@ -34,7 +39,10 @@ import io.omnirelay.cli.snapshot.RestorePoint;
 import io.omnirelay.cli.snapshot.RestorePointSelector;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -110,6 +118,9 @@ public final class BackupRestoreCommand implements Callable<Integer> {
             description = "Add the backup's roles and bindings even if they may have been revoked since.")
     boolean restoreAccess;
 
+    @Option(names = "--restore-purged", description = "Restore config documents even if they have been purged since.")
+    boolean restorePurged;
+
     @Option(
             names = "--skip-lease-wait",
             description =
@@ -171,6 +182,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
             }
             point.verifyDigest();
             restore(session, point);
+        } catch (RecordScan.ConnectionLostException e) {
+            throw e.reason();
         }
         return 0;
     }
@@ -184,6 +197,16 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         // administrator has taken away.
         boolean skipsGrants = restorer.preview().getAccessSkipped();
         boolean holdsRecords = restorer.holdsRecords();
+        if (!restorePurged) {
+            requireNothingPurged(session, point);
+        }
+        // It may be the only copy from before an earlier attempt.
+        if (holdsRecords && safetyBackupFile != null && FileKind.of(safetyBackupFile) == FileKind.BACKUP) {
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "nothing was restored, because " + safetyBackupFile + " already exists",
+                    "Specify a new file with --former.");
+        }
         String pointDescription = "as of revision " + point.revision() + ", " + Names.format(point.time());
         if (dryRun) {
             streams.out()
@@ -251,36 +274,58 @@ public final class BackupRestoreCommand implements Callable<Integer> {
     private List<String> describeAccessChanges(Session session, RestorePoint point, boolean skipsGrants) {
         AccessChanges changes = new AccessChanges();
         try {
-            // Fail fast if another restore is running: this single read is then rejected at once, whereas the scan
-            // below would block.
-            var unused = session.client()
-                    .call(
-                            AuditServiceGrpc.getCountAuditMethod(),
-                            CountAuditRequest.getDefaultInstance(),
-                            new CallSettings(session.settings().deadline(), null, false));
-            RecordScan scan = new RecordScan(session, parent.mesh.global().node());
-            try (RecordScan.Records currentRecords = scan.open(AccessChanges.KINDS)) {
-                currentRecords.forEach(changes::addCurrent);
-            }
+            readCurrent(session, AccessChanges.KINDS, changes::addCurrent);
         } catch (RegistryException e) {
             return List.of("access: failed to list the permissions that the restore changes: "
                     + e.detail().getMessage());
-        } catch (RecordScan.ConnectionLostException e) {
-            throw e.reason();
         }
         point.forEachRecord(changes::addFromBackup);
         return changes.describe(skipsGrants);
     }
 
+    private void requireNothingPurged(Session session, RestorePoint point) {
+        Map<String, ConfigPurge> purges = new HashMap<>();
+        try {
+            readCurrent(
+                    session,
+                    List.of(ConfigPurgeKind.CONFIG_PURGE.name()),
+                    record -> purges.put(record.getConfigPurge().getName(), record.getConfigPurge()));
+        } catch (RegistryException e) {
+            // A registry that is being restored answers no reads, and one of 0.6.0 has no purges.
+            return;
+        }
+        if (purges.isEmpty()) {
+            return;
+        }
+        point.forEachRecord(record -> {
+            ConfigDocument config = record.getConfig();
+            ConfigPurge purge = purges.getOrDefault(config.getName(), ConfigPurge.getDefaultInstance());
+            boolean hasPurgedCandidate = ConfigReleases.isRunning(config.getRelease())
+                    && ConfigPurgeKind.covers(purge, config.getRelease().getCandidate().getModRevision());
+            if (hasPurgedCandidate
+                    || ConfigPurgeKind.covers(purge, ConfigReleases.current(config).getMeta().getModRevision())) {
+                throw RegistryException.precondition(
+                        "nothing was restored, because the backup has a purged version of config " + config.getName(),
+                        "Restore a later backup. Or add --restore-purged, and then replace and purge the version again.");
+            }
+        });
+    }
+
+    private void readCurrent(Session session, List<String> kinds, Consumer<RegistryRecord> consumer) {
+        // Fail fast if another restore is running: this single read is then rejected at once, whereas the scan
+        // below would block.
+        var unused = session.client()
+                .call(
+                        AuditServiceGrpc.getCountAuditMethod(),
+                        CountAuditRequest.getDefaultInstance(),
+                        new CallSettings(session.settings().deadline(), null, false));
+        try (RecordScan.Records records = new RecordScan(session, parent.mesh.global().node()).open(kinds)) {
+            records.forEach(consumer);
+        }
+    }
+
     private void saveCurrentRecords(Session session) {
         Path file = safetyBackupFile;
-        // It may be the only copy from before an earlier attempt.
-        if (file != null && FileKind.of(file) == FileKind.BACKUP) {
-            throw RegistryException.of(
-                    ErrorCode.ALREADY_EXISTS,
-                    "nothing was restored, because " + file + " already exists",
-                    "Specify a new file with --former.");
-        }
         // Two restores within a second must not share a file.
         for (long seconds = session.clock().nowMs() / 1000; file == null; seconds++) {
             Path candidate = Path.of("before-restore-" + seconds + ".backup");

@@ -3,6 +3,7 @@ package io.omnirelay.cli.ops.imports;
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordChange;
@@ -49,8 +50,14 @@ final class LaterChanges {
         return client.history(adapter, record, ENTRIES_MAX).thenApply(entries -> {
             Map<String, Difference> undecided = new HashMap<>();
             differences.forEach(difference -> undecided.put(difference.field(), difference));
+            boolean mayBePurged = differences.stream().anyMatch(LaterChanges::isContent);
             for (AuditEntry entry : entries) {
-                for (Difference past : changedFields(entry, adapter, record)) {
+                List<Difference> changedFields = changedFields(entry, adapter, record);
+                if (mayBePurged && isDecision(entry) && replacesPurgedVersion(entry, adapter, record)) {
+                    return undoesDecision("it may hold a purged version, which was replaced", entry);
+                }
+                mayBePurged &= isDecision(entry) || changedFields.stream().noneMatch(LaterChanges::isContent);
+                for (Difference past : changedFields) {
                     Difference planned = undecided.get(past.field());
                     if (planned != null && !isDecision(entry)) {
                         // Files have set the field since, and may take that back.
@@ -64,9 +71,22 @@ final class LaterChanges {
         });
     }
 
+    /** The registry ends a release on behalf of the person who started it. */
     private static boolean isDecision(AuditEntry entry) {
         return !entry.getRequestId().startsWith(REQUEST_ID_PREFIX)
-                && !entry.getActor().startsWith("meshkit:");
+                && (!entry.getActor().startsWith("meshkit:") || entry.getVerb().equals("EndConfigRelease"));
+    }
+
+    private static boolean isContent(Difference difference) {
+        return difference.field().startsWith("text") || difference.field().startsWith("document");
+    }
+
+    /** Nothing is left of such a version with which the file could be compared. */
+    private static boolean replacesPurgedVersion(AuditEntry entry, RecordAdapter adapter, Message record) {
+        return changeOf(entry, adapter, record)
+                .map(RecordChange::getBefore)
+                .filter(before -> before.hasConfig() && !EncodedDocuments.hasContent(before.getConfig()))
+                .isPresent();
     }
 
     private static List<Difference> changedFields(AuditEntry entry, RecordAdapter adapter, Message record) {
