@@ -1,5 +1,6 @@
 package io.meshkit.jepsen.checker.linearizability;
 
+import com.google.gson.JsonElement;
 import io.meshkit.jepsen.checker.SearchBudget;
 import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.jepsen.history.EventType;
@@ -25,7 +26,7 @@ final class FrontierSearch {
     private static final long CANDIDATE_BYTES = 160;
 
     /** A possible state of the key, with the indexes of the pending operations that it assumes have taken effect. */
-    private record Candidate<S>(S state, Set<Integer> appliedOperations) {}
+    private record Candidate(JsonElement state, Set<Integer> appliedOperations) {}
 
     /** The call or the return of an operation, at its position in the history. */
     private record CallOrReturn(int position, int operationIndex, boolean isCall) {}
@@ -33,26 +34,26 @@ final class FrontierSearch {
     private FrontierSearch() {}
 
     /** Checks the operations of one key. They may have any outcome, and the model must support all of them. */
-    static <S> Verdict check(Model<S> model, List<Operation> keyOperations, SearchBudget budget) {
+    static Verdict check(List<Operation> keyOperations, SearchBudget budget) {
         // Keep the successful operations, and writes whose outcome is unknown (INFO).
         List<Operation> operations = keyOperations.stream()
                 .filter(each -> each.outcome() == EventType.OK
-                        || (each.outcome() == EventType.INFO && model.mayChangeState(each)))
+                        || (each.outcome() == EventType.INFO && Register.mayChangeState(each)))
                 .toList();
         List<CallOrReturn> events = callsAndReturns(operations);
         Set<Integer> pending = new LinkedHashSet<>();
-        Set<Candidate<S>> frontier = new HashSet<>();
-        frontier.add(new Candidate<>(model.initial(), Set.of()));
+        Set<Candidate> frontier = new HashSet<>();
+        frontier.add(new Candidate(Register.INITIAL_STATE, Set.of()));
         long steps = 0;
         for (CallOrReturn event : events) {
             if (event.isCall) {
                 pending.add(event.operationIndex);
                 continue;
             }
-            Set<Candidate<S>> reachable = new HashSet<>(frontier);
-            List<Candidate<S>> worklist = new ArrayList<>(frontier);
+            Set<Candidate> reachable = new HashSet<>(frontier);
+            List<Candidate> worklist = new ArrayList<>(frontier);
             while (!worklist.isEmpty()) {
-                Candidate<S> candidate = worklist.removeLast();
+                Candidate candidate = worklist.removeLast();
                 if (candidate.appliedOperations.contains(event.operationIndex)) {
                     // The returning operation is already applied. Other pending ones can be applied at a later return.
                     continue;
@@ -62,13 +63,13 @@ final class FrontierSearch {
                         continue;
                     }
                     steps++;
-                    S nextState = model.step(candidate.state, operations.get(operationIndex));
+                    JsonElement nextState = Register.step(candidate.state, operations.get(operationIndex));
                     if (nextState == null) {
                         continue;
                     }
                     Set<Integer> appliedOperations = new HashSet<>(candidate.appliedOperations);
                     appliedOperations.add(operationIndex);
-                    Candidate<S> successor = new Candidate<>(nextState, appliedOperations);
+                    Candidate successor = new Candidate(nextState, appliedOperations);
                     if (reachable.add(successor)) {
                         worklist.add(successor);
                     }
@@ -79,11 +80,11 @@ final class FrontierSearch {
             }
             pending.remove(event.operationIndex);
             frontier = new HashSet<>();
-            for (Candidate<S> each : reachable) {
+            for (Candidate each : reachable) {
                 if (each.appliedOperations.contains(event.operationIndex)) {
                     Set<Integer> appliedOperations = new HashSet<>(each.appliedOperations);
                     appliedOperations.remove(event.operationIndex);
-                    frontier.add(new Candidate<>(each.state, appliedOperations));
+                    frontier.add(new Candidate(each.state, appliedOperations));
                 }
             }
             if (frontier.isEmpty()) {

@@ -13,16 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cas succeeds only if the register holds the old value. Deleting an empty register succeeds.
  */
-public final class Register implements Model<JsonElement> {
+final class Register {
+    static final JsonElement INITIAL_STATE = JsonNull.INSTANCE;
+
     private static final int CAS_VALUES = 2; // The old and the new value.
 
-    @Override
-    public JsonElement initial() {
-        return JsonNull.INSTANCE;
-    }
+    private Register() {}
 
-    @Override
-    public boolean supports(Operation operation) {
+    /** Returns true if {@link #step} supports the operation. */
+    static boolean supports(Operation operation) {
         return switch (operation.opName()) {
             case "read", "write", "delete" -> true;
             case "cas" -> operation.value() instanceof JsonArray values && values.size() == CAS_VALUES;
@@ -30,13 +29,13 @@ public final class Register implements Model<JsonElement> {
         };
     }
 
-    @Override
-    public boolean mayChangeState(Operation operation) {
+    /** Returns true if the operation can change the state. If not, it is ignored when its outcome is unknown. */
+    static boolean mayChangeState(Operation operation) {
         return !operation.opName().equals("read");
     }
 
-    @Override
-    public @Nullable JsonElement step(JsonElement state, Operation operation) {
+    /** Returns the state after the operation, or null if its recorded outcome is impossible in the given state. */
+    static @Nullable JsonElement step(JsonElement state, Operation operation) {
         return switch (operation.opName()) {
             case "read" -> operation.outcome() != EventType.OK || state.equals(operation.value()) ? state : null;
             case "write" -> operation.value();

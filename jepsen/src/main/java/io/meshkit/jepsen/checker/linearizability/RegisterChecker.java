@@ -12,7 +12,9 @@ import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Checks that every key in a fault test's history (the recorded client operations) behaves like a linearizable
@@ -22,11 +24,7 @@ import java.util.Map;
  */
 public final class RegisterChecker implements Checker {
     private static final String OPERATIONS = "operations";
-    private final SearchBudget budgetPerKey;
-
-    public RegisterChecker(SearchBudget budgetPerKey) {
-        this.budgetPerKey = budgetPerKey;
-    }
+    private static final SearchBudget BUDGET_PER_KEY = SearchBudget.defaults();
 
     @Override
     public String name() {
@@ -36,25 +34,34 @@ public final class RegisterChecker implements Checker {
     @Override
     public Judgement check(History recordedHistory) {
         History history = RetryMerger.merge(recordedHistory);
-        Register model = new Register();
-        LinearizabilityChecker.Report report = new LinearizabilityChecker<>(model, budgetPerKey).check(history);
         Findings findings = new Findings(name());
-        for (Map.Entry<String, Linearization> keyResult : report.resultsByKey().entrySet()) {
-            Linearization result = keyResult.getValue();
-            switch (result.verdict()) {
-                case VALID -> findings.count(OPERATIONS, result.order().size()).count("keys", 1);
-                case UNKNOWN -> findings.markUnknown("key " + keyResult.getKey() + ": " + result.reason());
-                case INVALID -> reportViolation(findings, history, keyResult.getKey(), model);
-            }
-        }
+        // Each key is searched separately, because a history is linearizable if and only if that of every key is.
+        history.operations().stream()
+                .collect(Collectors.groupingBy(
+                        operation -> Objects.requireNonNullElse(operation.key(), ""),
+                        TreeMap::new,
+                        Collectors.toList()))
+                .forEach((key, operations) -> checkKey(findings, history, key, operations));
         return findings.toJudgement(OPERATIONS);
     }
 
-    private void reportViolation(Findings findings, History history, String key, Register model) {
-        List<Operation> keyOperations = history.operations().stream()
-                .filter(operation -> key.equals(operation.key() == null ? "" : operation.key()))
-                .toList();
-        if (FrontierSearch.check(model, keyOperations, budgetPerKey) == Verdict.VALID) {
+    private static void checkKey(Findings findings, History history, String key, List<Operation> operations) {
+        for (Operation operation : operations) {
+            if (!Register.supports(operation)) {
+                findings.markUnknown("key " + key + ": the model does not support operation " + operation);
+                return;
+            }
+        }
+        Linearization result = WingGongLoweSearch.check(operations, BUDGET_PER_KEY);
+        switch (result.verdict()) {
+            case VALID -> findings.count(OPERATIONS, result.order().size()).count("keys", 1);
+            case UNKNOWN -> findings.markUnknown("key " + key + ": " + result.reason());
+            case INVALID -> reportViolation(findings, history, key, operations);
+        }
+    }
+
+    private static void reportViolation(Findings findings, History history, String key, List<Operation> keyOperations) {
+        if (FrontierSearch.check(keyOperations, BUDGET_PER_KEY) == Verdict.VALID) {
             findings.markUnknown("key " + key + ": the two checkers disagree, which is a bug in one of them");
             return;
         }

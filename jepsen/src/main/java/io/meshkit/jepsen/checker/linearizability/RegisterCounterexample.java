@@ -52,9 +52,7 @@ record RegisterCounterexample(List<Operation> operations, Set<Long> essential) {
     }
 
     private static boolean isNotLinearizable(List<Operation> operations) {
-        return WingGongLoweSearch.check(new Register(), operations, TRIAL_BUDGET)
-                        .verdict()
-                == Verdict.INVALID;
+        return WingGongLoweSearch.check(operations, TRIAL_BUDGET).verdict() == Verdict.INVALID;
     }
 
     private static Set<Long> indexes(List<Operation> operations) {

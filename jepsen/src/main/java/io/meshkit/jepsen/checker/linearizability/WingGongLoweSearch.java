@@ -1,5 +1,6 @@
 package io.meshkit.jepsen.checker.linearizability;
 
+import com.google.gson.JsonElement;
 import io.meshkit.jepsen.checker.SearchBudget;
 import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.jepsen.history.EventType;
@@ -26,26 +27,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: G. Lowe, Testing for linearizability, 2017.
  */
-final class WingGongLoweSearch<S> {
+final class WingGongLoweSearch {
     /** The approximate size of one remembered configuration: headers, references and the table slot. */
     private static final long CONFIGURATION_BYTES = 112;
 
-    private record Choice<S>(SearchEntry call, S stateBefore) {}
+    private record Choice(SearchEntry call, JsonElement stateBefore) {}
 
-    private final Model<S> model;
     private final SearchBudget budget;
     private final List<Operation> operations;
     private final SearchEntry head;
     private final OperationSet lifted;
-    private final Deque<Choice<S>> choices = new ArrayDeque<>();
+    private final Deque<Choice> choices = new ArrayDeque<>();
     private final Set<Configuration> visitedConfigurations = new HashSet<>();
     private final long configurationBytes;
-    private List<Operation> longestOrder = List.of();
-    private @Nullable Operation stuckAt;
     private long steps;
 
-    private WingGongLoweSearch(Model<S> model, List<Operation> operations, SearchBudget budget) {
-        this.model = model;
+    private WingGongLoweSearch(List<Operation> operations, SearchBudget budget) {
         this.budget = budget;
         this.operations = operations;
         this.head = SearchEntry.buildList(operations);
@@ -54,17 +51,17 @@ final class WingGongLoweSearch<S> {
     }
 
     /** Checks the operations of one key. They may have any outcome, and the model must support all of them. */
-    static <S> Linearization check(Model<S> model, List<Operation> keyOperations, SearchBudget budget) {
+    static Linearization check(List<Operation> keyOperations, SearchBudget budget) {
         List<Operation> relevantOperations = new ArrayList<>();
         for (Operation operation : keyOperations) {
             boolean hadEffect = operation.outcome() == EventType.OK;
             // As in Jepsen, INFO means that the outcome is unknown.
-            boolean mayHaveHadEffect = operation.outcome() == EventType.INFO && model.mayChangeState(operation);
+            boolean mayHaveHadEffect = operation.outcome() == EventType.INFO && Register.mayChangeState(operation);
             if (hadEffect || mayHaveHadEffect) {
                 relevantOperations.add(operation);
             }
         }
-        return new WingGongLoweSearch<>(model, relevantOperations, budget).search();
+        return new WingGongLoweSearch(relevantOperations, budget).search();
     }
 
     private Linearization search() {
@@ -72,7 +69,7 @@ final class WingGongLoweSearch<S> {
         long remainingRequired = operations.stream()
                 .filter(each -> each.returnPosition() != Operation.NEVER)
                 .count();
-        S state = model.initial();
+        JsonElement state = Register.INITIAL_STATE;
         SearchEntry entry = head.next;
         while (remainingRequired > 0) {
             if (entry == null) {
@@ -80,23 +77,24 @@ final class WingGongLoweSearch<S> {
             }
             if (entry.isCall()) {
                 if (isOverBudget()) {
-                    return result(Verdict.UNKNOWN, "the search budget ran out after " + steps + " steps");
+                    return new Linearization(
+                            Verdict.UNKNOWN, "the search budget ran out after " + steps + " steps", List.of());
                 }
-                S nextState = tryCall(state, entry);
+                JsonElement nextState = tryCall(state, entry);
                 if (nextState == null) {
                     entry = entry.next;
                     continue;
                 }
-                choices.push(new Choice<>(entry, state));
+                choices.push(new Choice(entry, state));
                 remainingRequired -= entry.isRequired() ? 1 : 0;
                 entry.removeOperation();
                 state = nextState;
                 entry = head.next;
             } else {
-                rememberLongest(entry);
-                Choice<S> choice = choices.poll();
+                Choice choice = choices.poll();
                 if (choice == null) {
-                    return result(Verdict.INVALID, "no order of the operations matches their results");
+                    return new Linearization(
+                            Verdict.INVALID, "no order of the operations matches their results", List.of());
                 }
                 lifted.remove(choice.call.operationIndex);
                 choice.call.restoreOperation();
@@ -105,14 +103,13 @@ final class WingGongLoweSearch<S> {
                 entry = choice.call.next;
             }
         }
-        longestOrder = currentOrder();
-        return result(Verdict.VALID, operations.size() + " operations are linearizable");
+        return new Linearization(Verdict.VALID, operations.size() + " operations are linearizable", currentOrder());
     }
 
     /** Returns the state after the call, or null if the model rejects it or the search has already visited it. */
-    private @Nullable S tryCall(S state, SearchEntry call) {
+    private @Nullable JsonElement tryCall(JsonElement state, SearchEntry call) {
         steps++;
-        S nextState = model.step(state, operations.get(call.operationIndex));
+        JsonElement nextState = Register.step(state, operations.get(call.operationIndex));
         if (nextState == null
                 || (!call.isRequired() && nextState.equals(state))
                 || makesLastChoiceRedundant(call, nextState)) {
@@ -129,23 +126,16 @@ final class WingGongLoweSearch<S> {
     /**
      * Returns true if the last chosen operation has an unknown outcome, and this call gives the same state without it.
      */
-    private boolean makesLastChoiceRedundant(SearchEntry call, S nextState) {
-        Choice<S> last = choices.peek();
+    private boolean makesLastChoiceRedundant(SearchEntry call, JsonElement nextState) {
+        Choice last = choices.peek();
         return last != null
                 && !last.call.isRequired()
-                && nextState.equals(model.step(last.stateBefore, operations.get(call.operationIndex)));
+                && nextState.equals(Register.step(last.stateBefore, operations.get(call.operationIndex)));
     }
 
     private boolean isOverBudget() {
         return steps >= budget.stepsMax()
                 || visitedConfigurations.size() * configurationBytes >= budget.cacheBytesMax();
-    }
-
-    private void rememberLongest(SearchEntry blockingReturn) {
-        if (stuckAt == null || choices.size() > longestOrder.size()) {
-            longestOrder = currentOrder();
-            stuckAt = operations.get(blockingReturn.operationIndex);
-        }
     }
 
     private List<Operation> currentOrder() {
@@ -154,9 +144,5 @@ final class WingGongLoweSearch<S> {
         return order;
     }
 
-    private Linearization result(Verdict verdict, String reason) {
-        return new Linearization(verdict, reason, longestOrder, verdict == Verdict.INVALID ? stuckAt : null, steps);
-    }
-
-    private record Configuration(OperationSet lifted, Object state) {}
+    private record Configuration(OperationSet lifted, JsonElement state) {}
 }

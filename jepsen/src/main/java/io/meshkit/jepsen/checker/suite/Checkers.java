@@ -2,7 +2,6 @@ package io.meshkit.jepsen.checker.suite;
 
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Judgement;
-import io.meshkit.jepsen.checker.SearchBudget;
 import io.meshkit.jepsen.checker.linearizability.RegisterChecker;
 import io.meshkit.jepsen.checker.regions.FailoverEpochChecker;
 import io.meshkit.jepsen.checker.regions.LossReportChecker;
@@ -42,7 +41,7 @@ import java.util.TreeMap;
  * ownership.
  */
 public final class Checkers {
-    private static final SequencedMap<String, List<Checker>> BY_WORKLOAD = byWorkload(SearchBudget.defaults());
+    private static final SequencedMap<String, List<Checker>> BY_WORKLOAD = byWorkload();
 
     /** Checkers of guarantees that hold for every workload. */
     private static final List<Checker> GENERAL = List.of(
@@ -114,12 +113,12 @@ public final class Checkers {
         return List.copyOf(judgements);
     }
 
-    private static SequencedMap<String, List<Checker>> byWorkload(SearchBudget budget) {
+    private static SequencedMap<String, List<Checker>> byWorkload() {
         TreeMap<String, List<Checker>> checkers = new TreeMap<>();
         checkers.put("append", List.of(new ListAppendChecker()));
         checkers.put("audit", List.of(new AuditLogChecker()));
         checkers.put("certificate", List.of(new RevocationChecker()));
-        checkers.put("client", List.of(new AvailabilityChecker(), new RegisterChecker(budget)));
+        checkers.put("client", List.of(new AvailabilityChecker(), new RegisterChecker()));
         checkers.put("idem", List.of(new ExactlyOnceChecker()));
         checkers.put("lease", List.of(new LeaseChecker()));
         checkers.put("lock", List.of(FencingChecker.ofLocks(), new MutualExclusionChecker()));
@@ -139,7 +138,7 @@ public final class Checkers {
                         new OwnershipRecoveryChecker(),
                         new RebalancePlanChecker()));
         checkers.put("rbac", List.of(new RevocationChecker()));
-        checkers.put("register", List.of(new RegisterChecker(budget)));
+        checkers.put("register", List.of(new RegisterChecker()));
         checkers.put("shard", List.of(FencingChecker.ofShards()));
         checkers.put("standby", List.of(new ClusterFailoverChecker()));
         checkers.put("watch", List.of(new WatchChecker()));

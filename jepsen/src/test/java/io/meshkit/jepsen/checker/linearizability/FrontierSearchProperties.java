@@ -35,15 +35,13 @@ class FrontierSearchProperties {
             @ForAll @IntRange(max = 2) int spoils) {
         List<Operation> all =
                 history(seed, operations, processes, unknownPercent, spoils).operations();
-        Verdict first = WingGongLoweSearch.check(new Register(), all, SearchBudget.defaults())
-                .verdict();
+        Verdict first = WingGongLoweSearch.check(all, SearchBudget.defaults()).verdict();
         Statistics.label("verdict").collect(first).coverage(coverage -> {
             coverage.check(Verdict.VALID).percentage(share -> share > 20);
             coverage.check(Verdict.INVALID).percentage(share -> share > 20);
         });
 
-        assertThat(FrontierSearch.check(new Register(), all, SearchBudget.defaults()))
-                .isEqualTo(first);
+        assertThat(FrontierSearch.check(all, SearchBudget.defaults())).isEqualTo(first);
     }
 
     @Property(tries = 300, seed = "1")
@@ -52,18 +50,15 @@ class FrontierSearchProperties {
             @ForAll @IntRange(min = 4, max = 30) int operations,
             @ForAll @IntRange(max = 5) int unknownPercent) {
         List<Operation> all = history(seed, operations, 4, unknownPercent, 2).operations();
-        if (WingGongLoweSearch.check(new Register(), all, SearchBudget.defaults())
-                        .verdict()
-                != Verdict.INVALID) {
+        if (WingGongLoweSearch.check(all, SearchBudget.defaults()).verdict() != Verdict.INVALID) {
             return;
         }
         RegisterCounterexample minimal = RegisterCounterexample.minimize(all);
 
         List<Operation> contradiction = weakened(minimal, -1);
-        assertThat(FrontierSearch.check(new Register(), contradiction, SearchBudget.defaults()))
-                .isEqualTo(Verdict.INVALID);
+        assertThat(FrontierSearch.check(contradiction, SearchBudget.defaults())).isEqualTo(Verdict.INVALID);
         for (long demanded : minimal.essential()) {
-            assertThat(FrontierSearch.check(new Register(), weakened(minimal, demanded), SearchBudget.defaults()))
+            assertThat(FrontierSearch.check(weakened(minimal, demanded), SearchBudget.defaults()))
                     .as("without the answer of #%d", demanded)
                     .isEqualTo(Verdict.VALID);
         }
@@ -94,7 +89,6 @@ class FrontierSearchProperties {
     void spentBudget_isUnknown(@ForAll long seed) {
         List<Operation> all = Histories.linearizable(seed, 100, 10, 5, 0).operations();
 
-        assertThat(FrontierSearch.check(new Register(), all, new SearchBudget(10, 1 << 20)))
-                .isEqualTo(Verdict.UNKNOWN);
+        assertThat(FrontierSearch.check(all, new SearchBudget(10, 1 << 20))).isEqualTo(Verdict.UNKNOWN);
     }
 }

@@ -18,7 +18,7 @@ class WingGongLoweSearchProperties {
     private static final int VALUES = 3;
 
     private static Linearization check(List<Operation> operations) {
-        return WingGongLoweSearch.check(new Register(), operations, SearchBudget.defaults());
+        return WingGongLoweSearch.check(operations, SearchBudget.defaults());
     }
 
     @Property(tries = 3_000, seed = "1")
@@ -63,13 +63,12 @@ class WingGongLoweSearchProperties {
                         .filter(each -> each.returnPosition() != Operation.NEVER)
                         .filter(each -> each.outcome() == EventType.OK)
                         .toList());
-        Register register = new Register();
-        JsonElement state = register.initial();
+        JsonElement state = Register.INITIAL_STATE;
         int latestCall = -1;
         for (Operation operation : order) {
             assertThat(operation.returnPosition()).isGreaterThan(latestCall);
             latestCall = Math.max(latestCall, operation.callPosition());
-            state = register.step(state, operation);
+            state = Register.step(state, operation);
             assertThat(state).as("%s", operation).isNotNull();
         }
     }

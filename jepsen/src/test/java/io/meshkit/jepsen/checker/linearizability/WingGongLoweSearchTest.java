@@ -17,10 +17,10 @@ class WingGongLoweSearchTest {
     void budget_spent_isUnknown() {
         List<Operation> operations = Histories.linearizable(1, 100, 10, 5, 0).operations();
 
-        assertThat(WingGongLoweSearch.check(new Register(), operations, new SearchBudget(10, 1 << 20))
+        assertThat(WingGongLoweSearch.check(operations, new SearchBudget(10, 1 << 20))
                         .verdict())
                 .isEqualTo(Verdict.UNKNOWN);
-        assertThat(WingGongLoweSearch.check(new Register(), operations, new SearchBudget(1_000_000, 500))
+        assertThat(WingGongLoweSearch.check(operations, new SearchBudget(1_000_000, 500))
                         .verdict())
                 .isEqualTo(Verdict.UNKNOWN);
         assertThatThrownBy(() -> new SearchBudget(0, 1)).isInstanceOf(IllegalArgumentException.class);
@@ -28,8 +28,7 @@ class WingGongLoweSearchTest {
 
     @Test
     void noOperations_isValid() {
-        assertThat(WingGongLoweSearch.check(new Register(), List.of(), SearchBudget.defaults())
-                        .verdict())
+        assertThat(WingGongLoweSearch.check(List.of(), SearchBudget.defaults()).verdict())
                 .isEqualTo(Verdict.VALID);
     }
 
@@ -39,7 +38,7 @@ class WingGongLoweSearchTest {
         for (int seed = 0; seed < 10; seed++) {
             List<Operation> operations =
                     Histories.linearizable(seed, 200, 20, 50, 2).operations();
-            Linearization result = WingGongLoweSearch.check(new Register(), operations, SearchBudget.defaults());
+            Linearization result = WingGongLoweSearch.check(operations, SearchBudget.defaults());
 
             assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
         }
@@ -57,7 +56,7 @@ class WingGongLoweSearchTest {
         operations.add(
                 new Operation(writes, "reader", "read", "k", new JsonPrimitive(9), EventType.OK, writes, writes + 1));
 
-        Linearization result = WingGongLoweSearch.check(new Register(), operations, new SearchBudget(10_000, 1 << 20));
+        Linearization result = WingGongLoweSearch.check(operations, new SearchBudget(10_000, 1 << 20));
 
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
     }
