@@ -7,6 +7,9 @@ import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,26 @@ public record Attempt(
         return attempts;
     }
 
+    /** Returns the attempts that pass the filter by key, in the order of their invocations. */
+    public static TreeMap<String, List<Attempt>> byKey(History history, Predicate<Attempt> filter) {
+        return fromHistory(history).stream()
+                .filter(filter)
+                .collect(Collectors.groupingBy(Attempt::key, TreeMap::new, Collectors.toCollection(ArrayList::new)));
+    }
+
+    /** Returns the attempts that have a request id by that id, in the order of their invocations. */
+    public static TreeMap<String, List<Attempt>> byRequestId(History history) {
+        TreeMap<String, List<Attempt>> attempts = new TreeMap<>();
+        for (Attempt attempt : fromHistory(history)) {
+            String requestId = attempt.stringDetail("idem");
+            if (requestId != null) {
+                attempts.computeIfAbsent(requestId, unusedKey -> new ArrayList<>())
+                        .add(attempt);
+            }
+        }
+        return attempts;
+    }
+
     public String opName() {
         return operation.opName();
     }
@@ -43,6 +66,10 @@ public record Attempt(
 
     public boolean isFail() {
         return operation.outcome() == EventType.FAIL;
+    }
+
+    public boolean isRead() {
+        return opName().equals("read") || opName().endsWith("-read");
     }
 
     /** Returns true if this operation completed before the other began. */

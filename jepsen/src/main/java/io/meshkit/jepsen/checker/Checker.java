@@ -8,15 +8,26 @@ import io.meshkit.jepsen.history.History;
  * <p>Implementations are immutable. {@code Checkers} lists them by workload, and the package {@code history}
  * describes the events that each one reads.
  */
-public interface Checker {
+public abstract class Checker {
+    private final String name;
+    private final String requiredCounter;
+
+    /** @param requiredCounter the counter of the {@link Findings} that must be positive for a VALID verdict */
+    protected Checker(String name, String requiredCounter) {
+        this.name = name;
+        this.requiredCounter = requiredCounter;
+    }
+
     /** Returns the name of the guarantee, for example {@code linearizable}. */
-    String name();
+    public final String name() {
+        return name;
+    }
 
     /**
      * Returns true if the history has events for this checker. It is consulted only for checkers that belong to no
      * particular workload.
      */
-    default boolean appliesTo(History history) {
+    public boolean appliesTo(History history) {
         return true;
     }
 
@@ -25,5 +36,12 @@ public interface Checker {
      *
      * @throws io.meshkit.jepsen.history.HistoryException if the history is malformed
      */
-    Judgement check(History history);
+    public final Judgement check(History history) {
+        Findings findings = new Findings(name);
+        check(history, findings);
+        return findings.toJudgement(requiredCounter);
+    }
+
+    /** Records the violations in the history, and counts what was checked. */
+    protected abstract void check(History history, Findings findings);
 }

@@ -20,7 +20,7 @@ public final class Findings {
     private long violationCount;
     private @Nullable String unknownReason;
 
-    public Findings(String checker) {
+    Findings(String checker) {
         this.checker = checker;
     }
 
@@ -62,7 +62,7 @@ public final class Findings {
      *
      * @param requiredCounter the evidence counter that must be positive for VALID, so that checking nothing does not pass
      */
-    public Judgement toJudgement(String requiredCounter) {
+    Judgement toJudgement(String requiredCounter) {
         if (violationCount > 0) {
             String reason = violationCount == 1 ? "1 violation" : violationCount + " violations";
             return new Judgement(checker, Verdict.INVALID, reason, evidence, counterexamples);

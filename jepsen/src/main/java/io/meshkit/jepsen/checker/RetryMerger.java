@@ -24,15 +24,7 @@ public final class RetryMerger {
     private RetryMerger() {}
 
     public static History merge(History history) {
-        TreeMap<String, List<Attempt>> attemptsByRequestId = new TreeMap<>();
-        for (Attempt attempt : Attempt.fromHistory(history)) {
-            String request = attempt.stringDetail("idem");
-            if (request != null) {
-                attemptsByRequestId
-                        .computeIfAbsent(request, unusedKey -> new ArrayList<>())
-                        .add(attempt);
-            }
-        }
+        TreeMap<String, List<Attempt>> attemptsByRequestId = Attempt.byRequestId(history);
         attemptsByRequestId.values().removeIf(attempts -> attempts.size() == 1);
         if (attemptsByRequestId.isEmpty()) {
             return history;

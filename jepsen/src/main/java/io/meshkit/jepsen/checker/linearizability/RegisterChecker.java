@@ -3,7 +3,6 @@ package io.meshkit.jepsen.checker.linearizability;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Counterexample;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.RetryMerger;
 import io.meshkit.jepsen.checker.SearchBudget;
 import io.meshkit.jepsen.checker.Verdict;
@@ -22,19 +21,17 @@ import java.util.stream.Collectors;
  * ({@link WingGongLoweSearch}) finds is reported with a minimized counterexample. If a second, independent search
  * ({@link FrontierSearch}) finds the key valid, the verdict is unknown instead.
  */
-public final class RegisterChecker implements Checker {
+public final class RegisterChecker extends Checker {
     private static final String OPERATIONS = "operations";
     private static final SearchBudget BUDGET_PER_KEY = SearchBudget.defaults();
 
-    @Override
-    public String name() {
-        return "linearizable";
+    public RegisterChecker() {
+        super("linearizable", OPERATIONS);
     }
 
     @Override
-    public Judgement check(History recordedHistory) {
+    protected void check(History recordedHistory, Findings findings) {
         History history = RetryMerger.merge(recordedHistory);
-        Findings findings = new Findings(name());
         // Each key is searched separately, because a history is linearizable if and only if that of every key is.
         history.operations().stream()
                 .collect(Collectors.groupingBy(
@@ -42,7 +39,6 @@ public final class RegisterChecker implements Checker {
                         TreeMap::new,
                         Collectors.toList()))
                 .forEach((key, operations) -> checkKey(findings, history, key, operations));
-        return findings.toJudgement(OPERATIONS);
     }
 
     private static void checkKey(Findings findings, History history, String key, List<Operation> operations) {

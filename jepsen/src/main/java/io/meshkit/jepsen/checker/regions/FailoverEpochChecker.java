@@ -4,7 +4,6 @@ import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.regions.ReplicationHistory.Change;
 import io.meshkit.jepsen.checker.regions.ReplicationHistory.Promotion;
 import io.meshkit.jepsen.history.Event;
@@ -23,17 +22,15 @@ import java.util.Set;
  * <p>The exception is a primary that was replaced by a forced failover. It accepts writes until it learns of the
  * failover, and must then report each of them as lost.
  */
-public final class FailoverEpochChecker implements Checker {
+public final class FailoverEpochChecker extends Checker {
     private static final String ACCEPTED_WRITES = "accepted writes";
 
-    @Override
-    public String name() {
-        return "old-epochs-refused";
+    public FailoverEpochChecker() {
+        super("old-epochs-refused", ACCEPTED_WRITES);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         ReplicationHistory replication = new ReplicationHistory(history);
         long previousEpoch = 0;
         for (Event promotionEvent : replication.eventsNamed("promoted")) {
@@ -56,7 +53,6 @@ public final class FailoverEpochChecker implements Checker {
                     .forEach(change ->
                             checkWrite(findings, replication, attempt, change, reportedAsLost.contains(change)));
         }
-        return findings.toJudgement(ACCEPTED_WRITES);
     }
 
     private static void checkWrite(

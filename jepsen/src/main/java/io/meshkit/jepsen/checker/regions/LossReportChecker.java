@@ -3,7 +3,6 @@ package io.meshkit.jepsen.checker.regions;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.regions.ReplicationHistory.Change;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
@@ -16,18 +15,16 @@ import java.util.Set;
  * forced failover loses the changes that had not been replicated yet, and the former primary region lists them
  * afterwards. The lists must contain exactly the lost changes, and the reported counts must match.
  */
-public final class LossReportChecker implements Checker {
+public final class LossReportChecker extends Checker {
     /** The counter that must be positive for a VALID verdict, so that a run without changes does not pass. */
     private static final String CHANGES = "changes";
 
-    @Override
-    public String name() {
-        return "losses-are-listed";
+    public LossReportChecker() {
+        super("losses-are-listed", CHANGES);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         ReplicationHistory replication = new ReplicationHistory(history);
         Set<Change> unreportedLosses = new LinkedHashSet<>();
         // A change is lost if it did not survive and was made under a primary that a forced failover replaced.
@@ -37,7 +34,7 @@ public final class LossReportChecker implements Checker {
         findings.count(CHANGES, replication.changesByPosition.size()).count("lost", unreportedLosses.size());
         // Without the regions' audit logs, there is nothing to compare the reports with.
         if (replication.auditLogsByRegion.isEmpty()) {
-            return findings.toJudgement(CHANGES);
+            return;
         }
         // Each "lost" event holds a former primary's list of lost changes, and the number of records that it reported.
         for (Event lossReport : replication.eventsNamed("lost")) {
@@ -62,6 +59,5 @@ public final class LossReportChecker implements Checker {
         }
         unreportedLosses.forEach(change -> findings.violation(
                 "a lost change is missing from the loss report", replication.sourceEvents(change), change.toString()));
-        return findings.toJudgement(CHANGES);
     }
 }

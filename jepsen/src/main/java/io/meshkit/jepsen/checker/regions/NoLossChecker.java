@@ -4,7 +4,6 @@ import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.regions.ReplicationHistory.Change;
 import io.meshkit.jepsen.history.History;
 import java.util.List;
@@ -14,20 +13,18 @@ import java.util.List;
  * loses changes. It also checks that every acknowledged write was applied, that no rejected write was, and that no
  * write appears twice among the changes that survived all failovers.
  */
-public final class NoLossChecker implements Checker {
+public final class NoLossChecker extends Checker {
     private static final String ACKNOWLEDGED_WRITES = "acknowledged writes";
 
-    @Override
-    public String name() {
-        return "planned-loses-nothing";
+    public NoLossChecker() {
+        super("planned-loses-nothing", ACKNOWLEDGED_WRITES);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         ReplicationHistory replication = new ReplicationHistory(history);
         if (replication.auditLogsByRegion.isEmpty()) {
-            return findings.toJudgement(ACKNOWLEDGED_WRITES);
+            return;
         }
         for (Change change : replication.changesByPosition.values()) {
             // A change has survived if it is part of the final data. Only a forced failover may discard one.
@@ -52,7 +49,6 @@ public final class NoLossChecker implements Checker {
                 findings.violation("a write was applied twice", attempt.events(), effects.toString());
             }
         }
-        return findings.toJudgement(ACKNOWLEDGED_WRITES);
     }
 
     private static boolean matchesRequest(Change change, Attempt attempt) {

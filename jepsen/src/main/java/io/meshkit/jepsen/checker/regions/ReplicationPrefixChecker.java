@@ -5,7 +5,6 @@ import com.google.gson.JsonObject;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.regions.ReplicationHistory.Change;
 import io.meshkit.jepsen.checker.regions.ReplicationHistory.Position;
 import io.meshkit.jepsen.checker.regions.ReplicationHistory.Row;
@@ -24,17 +23,16 @@ import java.util.stream.Stream;
  * <p>A position (failover epoch and sequence number) identifies a point in the stream of changes. Every snapshot that
  * the test took of a region's records must equal the result of the changes up to the region's position at that time.
  */
-public final class ReplicationPrefixChecker implements Checker {
+public final class ReplicationPrefixChecker extends Checker {
     private static final String REPLICATED_CHANGES = "replicated changes";
 
-    @Override
-    public String name() {
-        return "target-is-prefix";
+    public ReplicationPrefixChecker() {
+        // The verdict is valid only if at least one replicated change was checked.
+        super("target-is-prefix", REPLICATED_CHANGES);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         ReplicationHistory replication = new ReplicationHistory(history);
         replication.auditLogsByRegion.forEach((region, log) -> checkLog(findings, replication, region, log));
         for (Event snapshot : replication.eventsNamed("records")) {
@@ -54,8 +52,6 @@ public final class ReplicationPrefixChecker implements Checker {
         if (finalSnapshots.size() < replication.auditLogsByRegion.size()) {
             findings.markUnknown("the history lacks the final state of a region");
         }
-        // The verdict is valid only if at least one replicated change was checked.
-        return findings.toJudgement(REPLICATED_CHANGES);
     }
 
     private static void checkLog(Findings findings, ReplicationHistory replication, String region, List<Row> log) {

@@ -4,7 +4,6 @@ import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.EventFormatter;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.regions.ReplicationHistory.Promotion;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
@@ -22,17 +21,15 @@ import java.util.concurrent.TimeUnit;
  * <p>It also reports the interruption: for a planned failover the longest gap between acknowledgements, and for a
  * forced one the time since the command. No limit is enforced, because these times depend on the machine.
  */
-public final class WritesResumeChecker implements Checker {
+public final class WritesResumeChecker extends Checker {
     private static final String CLIENT_WRITES = "writes of the one client";
 
-    @Override
-    public String name() {
-        return "writes-resume";
+    public WritesResumeChecker() {
+        super("writes-resume", CLIENT_WRITES);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         ReplicationHistory replication = new ReplicationHistory(history);
         List<AcknowledgedWrite> writes = new ArrayList<>();
         for (Attempt attempt : Attempt.fromHistory(history)) {
@@ -53,7 +50,6 @@ public final class WritesResumeChecker implements Checker {
                 checkFailover(findings, writes, promotion, command);
             }
         }
-        return findings.toJudgement(CLIENT_WRITES);
     }
 
     private record AcknowledgedWrite(long nanos, long epoch) {}

@@ -8,7 +8,6 @@ import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
@@ -23,13 +22,12 @@ import org.jspecify.annotations.Nullable;
  * revision. Each log must have no gaps and agree with the others, replaying it must yield that node's final state, and
  * every change that was acknowledged to a client must appear in it.
  */
-public final class AuditLogChecker implements Checker {
+public final class AuditLogChecker extends Checker {
     /** The counter of checked rows. If it stays 0, the verdict is UNKNOWN rather than VALID. */
     private static final String ROWS = "audit rows";
 
-    @Override
-    public String name() {
-        return "audit-is-state";
+    public AuditLogChecker() {
+        super("audit-is-state", ROWS);
     }
 
     @Override
@@ -38,8 +36,7 @@ public final class AuditLogChecker implements Checker {
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         FinalReads reads = FinalReads.parse(history);
         // The longest log is the reference for the other logs and for the acknowledged changes.
         TreeMap<Long, AuditRow> referenceLog = reads.longestAudit();
@@ -56,7 +53,6 @@ public final class AuditLogChecker implements Checker {
                 checkAcknowledged(findings, attempt, referenceLog);
             }
         }
-        return findings.toJudgement(ROWS);
     }
 
     private static void checkNoGaps(Findings findings, String node, TreeMap<Long, AuditRow> rows) {

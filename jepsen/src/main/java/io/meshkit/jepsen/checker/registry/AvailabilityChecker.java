@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The applications record failures, losses and long waits as {@code client-*} events, and the fault injector (the
  * nemesis) records the elections.
  */
-public final class AvailabilityChecker implements Checker {
+public final class AvailabilityChecker extends Checker {
     private static final long WAIT_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
     private static final long ELECTION_ALLOWANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
@@ -28,14 +27,12 @@ public final class AvailabilityChecker implements Checker {
     /** The interval from the fault on the leader until another node was elected. */
     private record Election(Event fault, long fromNanos, long toNanos) {}
 
-    @Override
-    public String name() {
-        return "availability";
+    public AvailabilityChecker() {
+        super("availability", CALLS);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         List<Election> elections = findElections(history);
         List<Election> outages = new ArrayList<>(elections);
         outages.addAll(findSilences(history));
@@ -54,7 +51,7 @@ public final class AvailabilityChecker implements Checker {
                 default -> {}
             }
         }
-        return findings.count("elections", elections.size()).toJudgement(CALLS);
+        findings.count("elections", elections.size());
     }
 
     private static List<Election> findElections(History history) {

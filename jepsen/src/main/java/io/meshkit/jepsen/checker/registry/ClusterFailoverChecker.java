@@ -5,7 +5,6 @@ import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.History;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +16,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Each operation returns a list: {@code clusters-keepalive} the clusters that it kept alive, {@code clusters-read}
  * the active ones, and {@code clusters-audit} the audit entries of failovers.
  */
-public final class ClusterFailoverChecker implements Checker {
+public final class ClusterFailoverChecker extends Checker {
     private static final String READS = "reads of the active cluster";
     private static final JsonPrimitive MAIN = new JsonPrimitive("main");
 
-    @Override
-    public String name() {
-        return "automatic-failover";
+    public ClusterFailoverChecker() {
+        super("automatic-failover", READS);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         List<Attempt> attempts = Attempt.fromHistory(history);
         Attempt outage = firstWithoutMain(successful(attempts, "clusters-keepalive"));
         List<Attempt> reads = successful(attempts, "clusters-read");
@@ -60,7 +57,6 @@ public final class ClusterFailoverChecker implements Checker {
                     audits.getLast().events(),
                     "failovers that clients saw: " + failoverCount);
         }
-        return findings.toJudgement(READS);
     }
 
     private static List<Attempt> successful(List<Attempt> attempts, String opName) {

@@ -6,7 +6,6 @@ import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.EventFormatter;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The fault injector (the nemesis) records the limit in the fault's start event, and a failed recovery in its stop
  * event.
  */
-public final class DiskToleranceChecker implements Checker {
+public final class DiskToleranceChecker extends Checker {
     /** The key, in a fault's start event, of the longest time allowed between fast writes through the other nodes. */
     public static final String WRITE_GAP_LIMIT_KEY = "writesResumeMs";
 
@@ -39,9 +38,8 @@ public final class DiskToleranceChecker implements Checker {
     private static final String FAULTS_COUNTER = "disk faults";
     private static final String LONGEST_GAP_COUNTER = "longest time without a fast write in ms";
 
-    @Override
-    public String name() {
-        return "disk-tolerance";
+    public DiskToleranceChecker() {
+        super("disk-tolerance", FAULTS_COUNTER);
     }
 
     @Override
@@ -56,8 +54,7 @@ public final class DiskToleranceChecker implements Checker {
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         List<Attempt> attempts = Attempt.fromHistory(history);
         Event start = null;
         for (Event event : history.events()) {
@@ -68,7 +65,6 @@ public final class DiskToleranceChecker implements Checker {
                 start = null;
             }
         }
-        return findings.toJudgement(FAULTS_COUNTER);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.meshkit.jepsen.checker.registry;
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
@@ -17,12 +16,11 @@ import java.util.TreeMap;
  * exactly once if any attempt reported a change, and never if all were rejected. An acknowledged attempt must also
  * report the revision (the detail {@code rev}) that the audit log has for the request.
  */
-public final class ExactlyOnceChecker implements Checker {
+public final class ExactlyOnceChecker extends Checker {
     private static final String REQUESTS = "request ids";
 
-    @Override
-    public String name() {
-        return "exactly-once";
+    public ExactlyOnceChecker() {
+        super("exactly-once", REQUESTS);
     }
 
     @Override
@@ -34,35 +32,24 @@ public final class ExactlyOnceChecker implements Checker {
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         // The longest of the audit logs that were read at the end of the test, by revision.
         TreeMap<Long, AuditRow> audit = FinalReads.parse(history).longestAudit();
         if (audit.isEmpty()) {
             findings.markUnknown("no audit log was read at the end");
-            return findings.toJudgement(REQUESTS);
+            return;
         }
         TreeMap<String, List<AuditRow>> effects = new TreeMap<>();
         audit.values()
                 .forEach(row -> effects.computeIfAbsent(row.requestId(), unusedKey -> new ArrayList<>())
                         .add(row));
-        TreeMap<String, List<Attempt>> attemptsByRequestId = new TreeMap<>();
-        for (Attempt attempt : Attempt.fromHistory(history)) {
-            String requestId = attempt.stringDetail("idem");
-            if (requestId != null) {
-                attemptsByRequestId
-                        .computeIfAbsent(requestId, unusedKey -> new ArrayList<>())
-                        .add(attempt);
-            }
-        }
-        attemptsByRequestId.forEach((requestId, attempts) -> {
+        Attempt.byRequestId(history).forEach((requestId, attempts) -> {
             findings.count(REQUESTS, 1).count("attempts", attempts.size());
             if (attempts.size() > 1) {
                 findings.count("request ids sent more than once", 1);
             }
             checkRequest(findings, requestId, attempts, effects.getOrDefault(requestId, List.of()), audit);
         });
-        return findings.toJudgement(REQUESTS);
     }
 
     private static void checkRequest(

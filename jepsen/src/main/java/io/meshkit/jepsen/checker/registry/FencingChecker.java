@@ -5,10 +5,8 @@ import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.RetryMerger;
 import io.meshkit.jepsen.history.History;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  * grow with each new holder, and are called tokens here. For each key, a token must never have two holders, tokens must
  * only grow, and a write that carries an old token must be rejected once a newer token has been granted or used.
  */
-public final class FencingChecker implements Checker {
+public final class FencingChecker extends Checker {
     private static final String GRANTS = "grants";
 
-    private final String name;
     private final String tokenField;
     private final Set<String> grantOperations;
     private final Set<String> fencedWriteOperations;
 
     private FencingChecker(
             String name, String tokenField, Set<String> grantOperations, Set<String> fencedWriteOperations) {
-        this.name = name;
+        // The verdict is VALID only if at least one grant was checked.
+        super(name, GRANTS);
         this.tokenField = tokenField;
         this.grantOperations = grantOperations;
         this.fencedWriteOperations = fencedWriteOperations;
@@ -48,24 +46,10 @@ public final class FencingChecker implements Checker {
     }
 
     @Override
-    public String name() {
-        return name;
-    }
-
-    @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name);
-        TreeMap<String, List<Attempt>> byKey = new TreeMap<>();
+    protected void check(History history, Findings findings) {
         // RetryMerger combines all retries of a request into one operation.
-        for (Attempt attempt : Attempt.fromHistory(RetryMerger.merge(history))) {
-            if (attempt.isOk()) {
-                byKey.computeIfAbsent(attempt.key(), unusedKey -> new ArrayList<>())
-                        .add(attempt);
-            }
-        }
+        TreeMap<String, List<Attempt>> byKey = Attempt.byKey(RetryMerger.merge(history), Attempt::isOk);
         byKey.values().forEach(attempts -> checkKey(findings, attempts));
-        // The verdict is VALID only if at least one grant was checked.
-        return findings.toJudgement(GRANTS);
     }
 
     private void checkKey(Findings findings, List<Attempt> attempts) {

@@ -4,9 +4,7 @@ import com.google.gson.JsonElement;
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.History;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -18,25 +16,19 @@ import java.util.concurrent.TimeUnit;
  * lease exists until one TTL after the request was sent. No later read or keep-alive may find it gone before then,
  * unless a revocation may have been applied.
  */
-public final class LeaseChecker implements Checker {
+public final class LeaseChecker extends Checker {
     private static final String OBSERVATIONS = "lease observations";
     private static final Set<String> EXPIRED_ERROR_CODES = Set.of("LEASE_EXPIRED", "NOT_FOUND");
 
-    @Override
-    public String name() {
-        return "never-early";
+    public LeaseChecker() {
+        // The verdict is VALID only if at least one observation (a read or keep-alive of a lease) was checked.
+        super("never-early", OBSERVATIONS);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
-        TreeMap<String, List<Attempt>> byKey = new TreeMap<>();
-        for (Attempt attempt : Attempt.fromHistory(history)) {
-            if (attempt.opName().startsWith("lease-")) {
-                byKey.computeIfAbsent(attempt.key(), unusedKey -> new ArrayList<>())
-                        .add(attempt);
-            }
-        }
+    protected void check(History history, Findings findings) {
+        TreeMap<String, List<Attempt>> byKey =
+                Attempt.byKey(history, attempt -> attempt.opName().startsWith("lease-"));
         findings.count("leases", byKey.size());
         byKey.forEach((key, attempts) -> {
             for (Attempt observation : attempts) {
@@ -45,8 +37,6 @@ public final class LeaseChecker implements Checker {
                 }
             }
         });
-        // The verdict is VALID only if at least one observation (a read or keep-alive of a lease) was checked.
-        return findings.toJudgement(OBSERVATIONS);
     }
 
     private static void checkObservation(Findings findings, String key, Attempt observation, List<Attempt> attempts) {

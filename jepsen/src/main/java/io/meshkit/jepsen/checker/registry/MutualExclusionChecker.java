@@ -3,7 +3,6 @@ package io.meshkit.jepsen.checker.registry;
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.RetryMerger;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
@@ -21,30 +20,22 @@ import org.jspecify.annotations.Nullable;
  * <p>A client may rely on the lock from the response that granted it until it begins to release it, or until one TTL
  * after it sent its last successful request. These spans must not overlap for different holders.
  */
-public final class MutualExclusionChecker implements Checker {
+public final class MutualExclusionChecker extends Checker {
     private static final String SPANS = "periods of lock ownership";
 
     /** A period in which a client may rely on the lock. It includes {@code fromNanos} and excludes {@code toNanos}. */
     private record Span(String holder, Event grantEvent, Event endEvent, long fromNanos, long toNanos) {}
 
-    @Override
-    public String name() {
-        return "one-holder";
+    public MutualExclusionChecker() {
+        super("one-holder", SPANS);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
-        TreeMap<String, List<Attempt>> byKey = new TreeMap<>();
+    protected void check(History history, Findings findings) {
         // The retries of a request are merged into one operation first.
-        for (Attempt attempt : Attempt.fromHistory(RetryMerger.merge(history))) {
-            if (attempt.opName().startsWith("lock-")) {
-                byKey.computeIfAbsent(attempt.key(), unusedKey -> new ArrayList<>())
-                        .add(attempt);
-            }
-        }
+        TreeMap<String, List<Attempt>> byKey = Attempt.byKey(
+                RetryMerger.merge(history), attempt -> attempt.opName().startsWith("lock-"));
         byKey.forEach((key, attempts) -> checkNoOverlap(findings, key, holdingSpans(attempts)));
-        return findings.toJudgement(SPANS);
     }
 
     private static List<Span> holdingSpans(List<Attempt> attempts) {

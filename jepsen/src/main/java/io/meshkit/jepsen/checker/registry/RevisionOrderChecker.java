@@ -4,7 +4,6 @@ import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
@@ -20,13 +19,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unlike a linearizability search, this takes a single pass, so it can check a history of any size.
  */
-public final class RevisionOrderChecker implements Checker {
+public final class RevisionOrderChecker extends Checker {
     /** The name of the counter of checked responses. The verdict is VALID only if it is not zero. */
     private static final String RESPONSES = "answers with a revision";
 
-    @Override
-    public String name() {
-        return "revision-order";
+    public RevisionOrderChecker() {
+        super("revision-order", RESPONSES);
     }
 
     @Override
@@ -38,8 +36,7 @@ public final class RevisionOrderChecker implements Checker {
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         Map<Integer, Attempt> byPosition = new HashMap<>();
         for (Attempt attempt : Attempt.fromHistory(history)) {
             if (attempt.isOk() && attempt.longDetail("rev") != null) {
@@ -70,14 +67,13 @@ public final class RevisionOrderChecker implements Checker {
                 newestResponse = attempt;
             }
         }
-        return findings.toJudgement(RESPONSES);
     }
 
     private static void checkOrder(Findings findings, Attempt attempt, @Nullable Attempt newestBeforeCall) {
         if (newestBeforeCall == null) {
             return;
         }
-        boolean isRead = isRead(attempt);
+        boolean isRead = attempt.isRead();
         if (isRead && revision(attempt) < revision(newestBeforeCall)) {
             findings.violation(
                     "a read returned a stale revision",
@@ -107,16 +103,12 @@ public final class RevisionOrderChecker implements Checker {
         return request != null && request.equals(earlierChange.stringDetail("idem"));
     }
 
-    public static boolean isRead(Attempt attempt) {
-        return attempt.opName().equals("read") || attempt.opName().endsWith("-read");
-    }
-
     /**
      * Returns true for a successful change. Excludes list-append transactions ("txn"), and also deduplicated retries
      * and no-ops, which return an old revision.
      */
     static boolean isChange(Attempt attempt) {
-        return !isRead(attempt)
+        return !attempt.isRead()
                 && !attempt.opName().equals("txn")
                 && attempt.isOkWithChange()
                 && attempt.detail("replayed") == null;

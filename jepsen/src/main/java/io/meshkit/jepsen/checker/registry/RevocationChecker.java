@@ -3,16 +3,17 @@ package io.meshkit.jepsen.checker.registry;
 import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,20 +25,19 @@ import org.jspecify.annotations.Nullable;
  * therefore decides whether and when such a grant was applied. The event details {@code rev} and {@code idem} are the
  * revision and the request id.
  */
-public final class RevocationChecker implements Checker {
+public final class RevocationChecker extends Checker {
     /** The name of the counter of successful calls. The verdict is VALID only if it is not zero. */
     private static final String ACCEPTED_CALLS = "accepted calls";
     /** The errors for a revoked permission and for a revoked credential. */
     private static final Set<String> DENIAL_ERROR_CODES = Set.of("FORBIDDEN", "UNAUTHENTICATED");
 
-    @Override
-    public String name() {
-        return "revocation-holds";
+    public RevocationChecker() {
+        super("revocation-holds", ACCEPTED_CALLS);
     }
 
     @Override
-    public Judgement check(History history) {
-        return new Analysis(history).checkCalls();
+    protected void check(History history, Findings findings) {
+        new Analysis(history).checkCalls(findings);
     }
 
     /** The grants and revocations of one principal, each in order of the history. */
@@ -81,8 +81,7 @@ public final class RevocationChecker implements Checker {
             return accessChangesByPrincipal.computeIfAbsent(principal, each -> new AccessChanges());
         }
 
-        Judgement checkCalls() {
-            Findings findings = new Findings("revocation-holds");
+        void checkCalls(Findings findings) {
             for (AccessChanges each : accessChangesByPrincipal.values()) {
                 findings.count("grants", each.grants.size()).count("revocations", each.revocations.size());
                 long indeterminateGrants = each.grants.stream()
@@ -98,7 +97,6 @@ public final class RevocationChecker implements Checker {
                     findings.count("rejected calls", 1);
                 }
             }
-            return findings.toJudgement(ACCEPTED_CALLS);
         }
 
         /**
@@ -124,27 +122,21 @@ public final class RevocationChecker implements Checker {
 
         /** Returns the revocation that completed last and the one with the highest revision. */
         private static List<Attempt> latestRevocations(List<Attempt> revocations) {
-            Attempt lastCompleted = max(revocations, each -> each.operation().returnPosition());
-            Attempt highestRevision = max(revocations, each -> {
-                Long revision = each.longDetail("rev");
-                return revision == null ? 0 : revision;
-            });
-            return lastCompleted == null || highestRevision == null
-                    ? List.of()
-                    : List.of(lastCompleted, highestRevision);
-        }
-
-        private static @Nullable Attempt max(List<Attempt> attempts, ToLongFunction<Attempt> sortKey) {
-            Attempt best = null;
-            for (Attempt each : attempts) {
-                best = best == null || sortKey.applyAsLong(each) > sortKey.applyAsLong(best) ? each : best;
+            if (revocations.isEmpty()) {
+                return List.of();
             }
-            return best;
+            Attempt lastCompleted = Collections.max(
+                    revocations,
+                    Comparator.comparingInt(each -> each.operation().returnPosition()));
+            Attempt highestRevision = Collections.max(
+                    revocations,
+                    Comparator.comparingLong(each -> Objects.requireNonNullElse(each.longDetail("rev"), 0L)));
+            return List.of(lastCompleted, highestRevision);
         }
 
         /** Returns the revision at which the call was authorized (for a read, the one it returned), or null. */
         private static @Nullable Long authorizedRevision(Attempt call) {
-            return RevisionOrderChecker.isRead(call) || call.isOkWithChange() ? call.longDetail("rev") : null;
+            return call.isRead() || call.isOkWithChange() ? call.longDetail("rev") : null;
         }
 
         /**
@@ -158,8 +150,7 @@ public final class RevocationChecker implements Checker {
                 return revocation.precedes(call) && call.detail("replayed") == null;
             }
             // A read that began after the revocation counts as later, even if it returned an older revision.
-            return callRevision >= revocationRevision
-                    || (RevisionOrderChecker.isRead(call) && revocation.precedes(call));
+            return callRevision >= revocationRevision || (call.isRead() && revocation.precedes(call));
         }
 
         /** Returns true if the grant may have been applied after the revocation and before the call. */

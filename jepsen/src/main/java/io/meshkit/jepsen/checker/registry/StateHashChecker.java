@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.List;
@@ -14,12 +13,12 @@ import java.util.TreeMap;
  * Checks that the replicas did not diverge in a fault test: nodes that ended at the same revision must have reported
  * the same hashes of their state and their audit log.
  */
-public final class StateHashChecker implements Checker {
+public final class StateHashChecker extends Checker {
     private static final String COMPARISONS = "hashes compared";
 
-    @Override
-    public String name() {
-        return "state-hash";
+    public StateHashChecker() {
+        // The verdict is inconclusive if no hashes were compared.
+        super("state-hash", COMPARISONS);
     }
 
     @Override
@@ -29,8 +28,7 @@ public final class StateHashChecker implements Checker {
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         TreeMap<Long, Event> firstReportByRevision = new TreeMap<>();
         for (Event event : FinalReads.parse(history).hashes()) {
             JsonObject hash = JsonFields.object(event.value());
@@ -46,7 +44,5 @@ public final class StateHashChecker implements Checker {
                         FinalReads.nodeOf(firstReport) + " and " + FinalReads.nodeOf(event) + " have different states");
             }
         }
-        // The verdict is inconclusive if no hashes were compared.
-        return findings.toJudgement(COMPARISONS);
     }
 }

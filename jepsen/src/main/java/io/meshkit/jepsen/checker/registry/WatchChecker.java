@@ -2,7 +2,6 @@ package io.meshkit.jepsen.checker.registry;
 
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import java.util.TreeMap;
@@ -13,13 +12,12 @@ import java.util.TreeMap;
  * completely, in order and exactly once, even across reconnects, unless it reports compaction. A bookmark (a progress
  * notification) must not be ahead of the delivered changes.
  */
-public final class WatchChecker implements Checker {
+public final class WatchChecker extends Checker {
     static final String EVENTS = "watch events";
     private static final String WATCH_PROCESS_PREFIX = "watch-";
 
-    @Override
-    public String name() {
-        return "watch";
+    public WatchChecker() {
+        super("watch", EVENTS);
     }
 
     @Override
@@ -29,13 +27,12 @@ public final class WatchChecker implements Checker {
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         // Use the copy of the audit log that reaches the highest revision.
         TreeMap<Long, AuditRow> audit = FinalReads.parse(history).longestAudit();
         if (audit.isEmpty()) {
             findings.markUnknown("no audit log was read at the end");
-            return findings.toJudgement(EVENTS);
+            return;
         }
         TreeMap<String, WatchProgress> watches = new TreeMap<>();
         for (Event event : history.events()) {
@@ -45,7 +42,6 @@ public final class WatchChecker implements Checker {
             }
         }
         findings.count("watches", watches.size());
-        return findings.toJudgement(EVENTS);
     }
 
     private static boolean isWatchEvent(Event event) {

@@ -2,7 +2,6 @@ package io.meshkit.jepsen.checker.shards;
 
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.History;
 import java.util.List;
 import java.util.Locale;
@@ -12,21 +11,18 @@ import java.util.Locale;
  * workers record their periods of work on a clock that all processes of the machine share. Each period has an epoch, a
  * number that grows whenever the shard changes hands.
  */
-public final class ExclusiveOwnershipChecker implements Checker {
+public final class ExclusiveOwnershipChecker extends Checker {
     private static final String WORK_PERIODS = "periods of work on a shard";
 
-    @Override
-    public String name() {
-        return "one-effective-owner";
+    public ExclusiveOwnershipChecker() {
+        // The verdict is valid only if at least one work period was checked.
+        super("one-effective-owner", WORK_PERIODS);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         // Each shard's periods are ordered by start time.
         WorkPeriod.byShard(history).forEach((shard, periods) -> checkNoOverlap(findings, shard, periods));
-        // The verdict is valid only if at least one work period was checked.
-        return findings.toJudgement(WORK_PERIODS);
     }
 
     private static void checkNoOverlap(Findings findings, String shard, List<WorkPeriod> periods) {

@@ -6,8 +6,6 @@ import io.meshkit.jepsen.checker.Attempt;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
-import io.meshkit.jepsen.checker.registry.RevisionOrderChecker;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,17 +23,16 @@ import org.jspecify.annotations.Nullable;
  * an epoch, and a write that begins after a successor has started working must be rejected. In the history, the
  * ownership workload's operations are {@code own-write} and {@code own-read}, and {@code rev} is their revision.
  */
-public final class FormerOwnerChecker implements Checker {
+public final class FormerOwnerChecker extends Checker {
     private static final String WRITES = "accepted writes";
 
-    @Override
-    public String name() {
-        return "former-owners-refused";
+    public FormerOwnerChecker() {
+        // The verdict is VALID only if at least one write was checked.
+        super("former-owners-refused", WRITES);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         TreeMap<String, List<Attempt>> byShard = new TreeMap<>();
         for (Attempt attempt : Attempt.fromHistory(history)) {
             boolean isWrite = attempt.opName().equals("own-write");
@@ -55,15 +52,13 @@ public final class FormerOwnerChecker implements Checker {
             checkEpochOrder(findings, shard, attempts);
             checkNoWriteAfterSuccessor(findings, shard, attempts, workPeriods.getOrDefault(shard, List.of()));
         });
-        // The verdict is VALID only if at least one write was checked.
-        return findings.toJudgement(WRITES);
     }
 
     /**
      * Checks that epochs never decrease. A read sorts after the write with the same revision, whose result it shows.
      */
     private static void checkEpochOrder(Findings findings, String shard, List<Attempt> attempts) {
-        attempts.sort(Comparator.comparingLong(FormerOwnerChecker::revision).thenComparing(FormerOwnerChecker::isRead));
+        attempts.sort(Comparator.comparingLong(FormerOwnerChecker::revision).thenComparing(Attempt::isRead));
         Attempt previousAttempt = null;
         Map<Long, Attempt> firstWriteByEpoch = new HashMap<>();
         for (Attempt attempt : attempts) {
@@ -71,14 +66,14 @@ public final class FormerOwnerChecker implements Checker {
             if (epoch == null) {
                 continue; // Nobody held the shard.
             }
-            if (!isRead(attempt)) {
+            if (!attempt.isRead()) {
                 findings.count(WRITES, 1);
                 checkSingleWriter(findings, shard, attempt, epoch, firstWriteByEpoch.putIfAbsent(epoch, attempt));
             }
             Long previousEpoch = previousAttempt == null ? null : epoch(previousAttempt);
             if (previousAttempt != null && previousEpoch != null && epoch < previousEpoch) {
                 findings.violation(
-                        isRead(attempt)
+                        attempt.isRead()
                                 ? "the epoch of shard " + shard + " decreased"
                                 : "a former owner of shard " + shard + " has written: "
                                         + attempt.stringDetail("worker"),
@@ -107,7 +102,7 @@ public final class FormerOwnerChecker implements Checker {
             Findings findings, String shard, List<Attempt> attempts, List<WorkPeriod> workPeriods) {
         for (Attempt attempt : attempts) {
             Long epoch = epoch(attempt);
-            if (isRead(attempt) || epoch == null) {
+            if (attempt.isRead() || epoch == null) {
                 continue;
             }
             for (WorkPeriod period : workPeriods) {
@@ -128,10 +123,6 @@ public final class FormerOwnerChecker implements Checker {
         }
     }
 
-    private static boolean isRead(Attempt attempt) {
-        return RevisionOrderChecker.isRead(attempt);
-    }
-
     private static long revision(Attempt attempt) {
         Long revision = attempt.longDetail("rev");
         return revision == null ? 0 : revision;
@@ -139,7 +130,7 @@ public final class FormerOwnerChecker implements Checker {
 
     /** Returns the epoch of a write, or of the holder that a read returned; null if there was no holder. */
     private static @Nullable Long epoch(Attempt attempt) {
-        if (!isRead(attempt)) {
+        if (!attempt.isRead()) {
             return attempt.longDetail("epoch");
         }
         JsonElement readResult = attempt.operation().value();

@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryException;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * that limit and lists the shards. The last event of the "nemesis" (the fault injector), or an {@code own-healed}
  * event, marks when the faults were healed.
  */
-public final class OwnershipRecoveryChecker implements Checker {
+public final class OwnershipRecoveryChecker extends Checker {
     private static final String SHARDS = "shards";
 
     /** A period in which no worker worked on a shard, with the last period of work before it, if any. */
@@ -33,14 +32,13 @@ public final class OwnershipRecoveryChecker implements Checker {
         }
     }
 
-    @Override
-    public String name() {
-        return "owned-again";
+    public OwnershipRecoveryChecker() {
+        // The verdict is VALID only if at least one shard was checked.
+        super("owned-again", SHARDS);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         Event endEvent = null;
         Event healEvent = null;
         for (Event event : history.events()) {
@@ -58,8 +56,6 @@ public final class OwnershipRecoveryChecker implements Checker {
                     healEvent == null ? history.events().getFirst() : healEvent,
                     endEvent);
         }
-        // The verdict is VALID only if at least one shard was checked.
-        return findings.toJudgement(SHARDS);
     }
 
     private static void checkShards(

@@ -8,7 +8,6 @@ import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Counterexample;
 import io.meshkit.jepsen.checker.Findings;
 import io.meshkit.jepsen.checker.JsonFields;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryException;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * finish, and no move may be made twice: a finished move stays finished, and a move that starts again must count as a
  * new attempt.
  */
-public final class RebalancePlanChecker implements Checker {
+public final class RebalancePlanChecker extends Checker {
     private static final String PLANS = "plans";
     private static final String MOVING = "moving";
     private static final Set<String> FINAL_STATES = Set.of("done", "skipped", "failed");
@@ -48,20 +47,17 @@ public final class RebalancePlanChecker implements Checker {
         }
     }
 
-    @Override
-    public String name() {
-        return "plans-end";
+    public RebalancePlanChecker() {
+        super("plans-end", PLANS);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         for (Attempt attempt : Attempt.fromHistory(history)) {
             if (attempt.opName().equals("plans-read") && attempt.isOk()) {
                 checkPlans(findings, attempt);
             }
         }
-        return findings.toJudgement(PLANS);
     }
 
     private static void checkPlans(Findings findings, Attempt read) {

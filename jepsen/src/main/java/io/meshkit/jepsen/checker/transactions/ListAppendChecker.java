@@ -6,7 +6,6 @@ import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.Counterexample;
 import io.meshkit.jepsen.checker.EventFormatter;
 import io.meshkit.jepsen.checker.Findings;
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.transactions.TxnGraph.Edge;
 import io.meshkit.jepsen.checker.transactions.TxnGraph.Reason;
 import io.meshkit.jepsen.history.Event;
@@ -23,17 +22,15 @@ import java.util.TreeMap;
  *
  * <p>Source: K. Kingsbury, P. Alvaro, Elle: Inferring isolation anomalies from experimental observations, 2020.
  */
-public final class ListAppendChecker implements Checker {
+public final class ListAppendChecker extends Checker {
     private static final String TRANSACTIONS = "transactions";
 
-    @Override
-    public String name() {
-        return "strict-serializable";
+    public ListAppendChecker() {
+        super("strict-serializable", TRANSACTIONS);
     }
 
     @Override
-    public Judgement check(History history) {
-        Findings findings = new Findings(name());
+    protected void check(History history, Findings findings) {
         List<Txn> transactions = new ArrayList<>();
         for (Attempt attempt : Attempt.fromHistory(history)) {
             if (attempt.opName().equals("txn")) {
@@ -54,7 +51,6 @@ public final class ListAppendChecker implements Checker {
         for (Set<Integer> component : graph.components()) {
             reportCycle(findings, transactions, cycles.findMostSevere(component));
         }
-        return findings.toJudgement(TRANSACTIONS);
     }
 
     private static TxnGraph buildGraph(List<Txn> transactions, VersionOrders orders) {
