@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * When a fault test cuts the power, each page or sector written since the last sync is randomly lost or kept. Syncs can
  * also be delayed. Thread-safe.
  */
-final class VolatileDisk implements FuseFile.Content {
+public final class VolatileDisk implements FuseFile.Content {
     private static final int PAGE = 4096;
     private static final int SECTOR = 512;
 
@@ -140,12 +140,12 @@ final class VolatileDisk implements FuseFile.Content {
     // --- Slow and hanging syncs ---
 
     /** Delays every sync by this time, including one that is already waiting. Pass 0 to stop. */
-    synchronized void delaySyncs(long ms) {
+    public synchronized void delaySyncs(long ms) {
         syncDelayMs = ms;
         notifyAll();
     }
 
-    synchronized long delayedSyncs() {
+    public synchronized long delayedSyncs() {
         return delayedSyncs;
     }
 
@@ -159,7 +159,7 @@ final class VolatileDisk implements FuseFile.Content {
     // --- Power failures ---
 
     /** Makes the power fail during the next sync that has more than one changed sector to write. */
-    synchronized void failAtNextSync() {
+    public synchronized void failAtNextSync() {
         state = State.ABOUT_TO_FAIL;
     }
 
@@ -167,12 +167,12 @@ final class VolatileDisk implements FuseFile.Content {
      * Returns true if the power failure has begun and is blocking a sync. Processes see I/O errors only after
      * {@link #cutPower}.
      */
-    synchronized boolean isFailing() {
+    public synchronized boolean isFailing() {
         return state == State.FAILING;
     }
 
     /** Completes the power failure: the blocked sync and all later calls fail. */
-    synchronized void cutPower() {
+    public synchronized void cutPower() {
         state = State.OFF;
         lastStaleHandle = lastHandle;
         notifyAll();

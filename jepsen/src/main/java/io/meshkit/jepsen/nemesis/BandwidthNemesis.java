@@ -25,7 +25,7 @@ record BandwidthNemesis() implements Nemesis {
         for (String node : nodes) {
             context.network().limitBandwidth(node, KILOBITS);
         }
-        return Evidence.injection(KILOBITS + " kbit/s from each node", () -> {
+        return new Injection(KILOBITS + " kbit/s from each node", () -> {
             long waits = 0;
             for (String node : nodes) {
                 waits += context.network().endBandwidthLimit(node);

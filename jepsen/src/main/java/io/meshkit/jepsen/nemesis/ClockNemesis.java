@@ -84,7 +84,7 @@ final class ClockNemesis implements Nemesis {
         int offsetSeconds = offsetsSeconds.get(context.random().nextInt(offsetsSeconds.size()));
         clock.setOffset(offsetSeconds);
         // The lambda runs later to heal the fault.
-        return Evidence.injection(node.id() + " by " + offsetSeconds + " s", () -> {
+        return new Injection(node.id() + " by " + offsetSeconds + " s", () -> {
             long reportedOffset = reportedOffsetSeconds(context, node);
             clock.setOffset(0);
             // The tolerance covers the duration of the call.

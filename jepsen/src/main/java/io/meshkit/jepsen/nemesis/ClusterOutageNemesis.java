@@ -40,7 +40,7 @@ record ClusterOutageNemesis() implements Nemesis {
     @Override
     public Injection inject(FaultContext context) {
         setLabels(context, Map.of(StandbyWorkload.SILENT_LABEL, "true"));
-        return Evidence.injection(StandbyWorkload.MAIN, () -> {
+        return new Injection(StandbyWorkload.MAIN, () -> {
             boolean failedOver = Poller.await(TIMEOUT.toMillis(), POLL_INTERVAL_MS, () -> isStandbyActive(context));
             setLabels(context, Map.of());
             return Evidence.of("the standby is active", failedOver ? 1 : 0);

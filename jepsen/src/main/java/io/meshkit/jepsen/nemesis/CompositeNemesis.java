@@ -85,7 +85,7 @@ record CompositeNemesis(List<Nemesis> nemeses) implements Nemesis {
             throw e;
         }
         String target = injections.stream().map(Injection::target).collect(Collectors.joining(" + "));
-        return Evidence.injection(target, faultDetails, () -> {
+        return new Injection(target, faultDetails, () -> {
             SequencedMap<String, Long> evidence = new LinkedHashMap<>();
             boolean allTookEffect = true;
             for (int i = injections.size() - 1; i >= 0; i--) {

@@ -48,14 +48,13 @@ final class Corruption {
                         && !IGNORED_FILES.contains(String.valueOf(file.getFileName())),
                 context.random());
         node.start();
-        return Evidence.injection(
-                node.id() + " " + flip.position(), () -> evidence(node, awaitRecovery(context, node)));
+        return new Injection(node.id() + " " + flip.position(), () -> evidence(node, awaitRecovery(context, node)));
     }
 
     /** Corrupts a RocksDB table file of the running node. It counts as recovered only once the damage is gone. */
     static Injection injectWhileRunning(FaultContext context, Node node) throws IOException {
         BitFlip flip = flipInTable(context, node);
-        return Evidence.injection(
+        return new Injection(
                 node.id() + " " + flip.position(),
                 () -> evidence(node, awaitRecovery(context, node) && !flip.isStillDamaged()));
     }

@@ -65,7 +65,7 @@ final class DiskFullNemesis implements Nemesis {
         long logOffset = Files.exists(node.console()) ? Files.size(node.console()) : 0;
         disk.fill();
         // The callback ends the fault, and returns the evidence that it took effect.
-        return Evidence.injection(node.id(), () -> {
+        return new Injection(node.id(), () -> {
             awaitDiskFullError(node, logOffset);
             SequencedMap<String, Long> evidence = new LinkedHashMap<>();
             evidence.put("disk-full errors in the node's log", countDiskFullLines(node, logOffset));

@@ -64,7 +64,7 @@ final class DiskLowNemesis implements Nemesis {
         boolean isLeader = LeadershipTransfer.transferTo(context.cluster(), node);
         disk.fillTo(FREE_BYTES_LEFT);
         // The lambda runs later, to heal the fault and collect the evidence.
-        return Evidence.injection(node.id() + (isLeader ? ", the leader" : ""), () -> {
+        return new Injection(node.id() + (isLeader ? ", the leader" : ""), () -> {
             SequencedMap<String, Long> evidence = new LinkedHashMap<>();
             boolean lowDiskReported = awaitDiskLowStatus(context.cluster(), node, true);
             disk.freeSpace();

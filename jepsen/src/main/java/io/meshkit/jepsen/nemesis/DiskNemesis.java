@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import io.meshkit.jepsen.checker.registry.DiskToleranceChecker;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
-import io.meshkit.jepsen.disk.TearingDisk;
+import io.meshkit.jepsen.disk.VolatileDisk;
 import io.meshkit.jepsen.os.Capability;
 import java.io.IOException;
 import java.time.Duration;
@@ -105,7 +105,7 @@ final class DiskNemesis implements Nemesis {
         if (!context.cluster().isReady(context.cluster().awaitReady(READY_TIMEOUT))) {
             isActive = false;
             isComplete = true;
-            return Evidence.injection("no member", () -> Evidence.noEffect("not injected: not every member was ready"));
+            return new Injection("no member", () -> Evidence.noEffect("not injected: not every member was ready"));
         }
         boolean targetsLeader = leaderIsNext;
         Node victim = pickVictim(context, targetsLeader);
@@ -118,7 +118,7 @@ final class DiskNemesis implements Nemesis {
             case CORRUPT -> Corruption.injectWhileRunning(context, victim);
             case BIT_FLIP -> Corruption.injectWhileDown(context, victim);
         };
-        return Evidence.injection(
+        return new Injection(
                 (targetsLeader ? "the leader " : "the follower ") + fault.target(), startEventValue, () -> {
                     SequencedMap<String, Long> evidence = fault.heal();
                     leaderIsNext = !targetsLeader;
@@ -147,11 +147,12 @@ final class DiskNemesis implements Nemesis {
     }
 
     private Injection injectSyncDelay(FaultContext context, Node victim, long syncMs) {
-        TearingDisk disk = Objects.requireNonNull(context.disks().tearingDisk(victim));
+        VolatileDisk disk =
+                Objects.requireNonNull(context.disks().tearingDisk(victim)).device();
         long delayedSyncsBefore = disk.delayedSyncs();
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(kind.boundMs + BEYOND_BOUND_MS);
         disk.delaySyncs(syncMs);
-        return Evidence.injection(victim.id(), () -> {
+        return new Injection(victim.id(), () -> {
             try {
                 TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
             } finally {

@@ -109,7 +109,7 @@ record InstallNemesis() implements Nemesis {
         follower.start();
         String target = follower.id() + " fetches, " + leader + " " + describe(leaderFault);
         // The lambda runs later to heal the fault, and returns the evidence.
-        return Evidence.injection(target, () -> {
+        return new Injection(target, () -> {
             // cluster.leader() is empty while there is no leader.
             boolean leaderChanged =
                     await(LEADER_TIMEOUT_MS, () -> !List.of("", leader).contains(cluster.leader()));

@@ -19,11 +19,11 @@ record KillNemesis(boolean everyNode) implements Nemesis {
     @Override
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         List<Node> victims = everyNode ? context.cluster().nodes() : List.of(context.pickVictim());
-        return Evidence.injection(victims.stream().map(Node::id).collect(Collectors.joining(",")), kill(victims));
+        return new Injection(victims.stream().map(Node::id).collect(Collectors.joining(",")), kill(victims));
     }
 
     /** Kills the nodes, and returns the action that restarts them and reports the evidence. */
-    static Evidence.Healer kill(List<Node> victims) throws InterruptedException {
+    static Injection.Healer kill(List<Node> victims) throws InterruptedException {
         List<Node> killedNodes = new ArrayList<>();
         for (Node victim : victims) {
             if (victim.kill()) {

@@ -40,7 +40,7 @@ record LossNemesis(int percent) implements Nemesis {
         long lostBefore = context.network().lostPacketCount();
         context.network().setPacketLoss(links, percent);
         // The lambda runs when the fault is healed.
-        return Evidence.injection(percent + " % between all nodes", () -> {
+        return new Injection(percent + " % between all nodes", () -> {
             long lostPackets = context.network().lostPacketCount() - lostBefore;
             // An empty set of links ends the packet loss.
             context.network().setPacketLoss(Set.of(), percent);

@@ -182,7 +182,7 @@ final class MemberNemesis implements Nemesis {
         }
 
         private static Injection injection(
-                String target, @Nullable Node newNode, @Nullable Node removedNode, Evidence.Healer healer) {
+                String target, @Nullable Node newNode, @Nullable Node removedNode, Injection.Healer healer) {
             JsonObject startEventValue = new JsonObject();
             if (newNode != null) {
                 startEventValue.addProperty("joins", newNode.id());
@@ -190,7 +190,7 @@ final class MemberNemesis implements Nemesis {
             if (removedNode != null) {
                 startEventValue.addProperty("leaves", removedNode.id());
             }
-            return Evidence.injection(target, startEventValue, healer);
+            return new Injection(target, startEventValue, healer);
         }
     }
 }

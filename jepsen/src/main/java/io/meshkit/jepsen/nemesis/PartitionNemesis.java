@@ -31,13 +31,12 @@ record PartitionNemesis(Partition shape) implements Nemesis {
                 shape.linksToCut(context.cluster().ids(), context.cluster().leader(), context.random());
         long droppedBefore = context.network().blockedPacketCount();
         context.network().block(links);
-        return Evidence.injection(
-                links.stream().map(Link::toString).collect(Collectors.joining(" ")), toJson(links), () -> {
-                    long dropped = context.network().blockedPacketCount() - droppedBefore;
-                    // Blocking an empty set replaces the previous one, and so heals the partition.
-                    context.network().block(Set.of());
-                    return Evidence.of("packets dropped", dropped);
-                });
+        return new Injection(links.stream().map(Link::toString).collect(Collectors.joining(" ")), toJson(links), () -> {
+            long dropped = context.network().blockedPacketCount() - droppedBefore;
+            // Blocking an empty set replaces the previous one, and so heals the partition.
+            context.network().block(Set.of());
+            return Evidence.of("packets dropped", dropped);
+        });
     }
 
     /** Maps each node to the nodes that its packets cannot reach. */

@@ -18,13 +18,13 @@ record PauseNemesis() implements Nemesis {
     @Override
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         Node victim = context.pickVictim();
-        return Evidence.injection(victim.id(), pause(victim));
+        return new Injection(victim.id(), pause(victim));
     }
 
     /**
      * Pauses the node, and returns the action that resumes it and reports the evidence: 1 if confirmed, otherwise 0.
      */
-    static Evidence.Healer pause(Node victim) throws IOException, InterruptedException {
+    static Injection.Healer pause(Node victim) throws IOException, InterruptedException {
         boolean paused = victim.pause();
         return () -> {
             boolean stillPaused = victim.isPaused();

@@ -78,14 +78,14 @@ final class PlanNemesis implements Nemesis {
                 boolean killed = victim.kill();
                 untestedStates.remove(state);
                 // The lambda heals the fault, and reports how often it took effect: once if the process was killed.
-                return Evidence.injection(leader + " while a plan is " + state.describe(), () -> {
+                return new Injection(leader + " while a plan is " + state.describe(), () -> {
                     victim.start();
                     return Evidence.of("leader ended by SIGKILL while a plan was " + state.describe(), killed ? 1 : 0);
                 });
             }
             Thread.sleep(POLL_INTERVAL_MS);
         }
-        return Evidence.injection(
+        return new Injection(
                 "none", () -> Evidence.noEffect("no plan reached one of the untested states: " + untestedStates));
     }
 

@@ -56,7 +56,7 @@ public final class PowerDisks {
         if (tearingRequested && mayUseTearingDisk) {
             TearingDisk disk = TearingDisk.mount(image, node.data());
             tearingDisks.put(node.id(), disk);
-            disks.put(node.id(), disk.asPowerDisk());
+            disks.put(node.id(), disk.fileSystem());
         } else if (requestedNodes.contains(node.id())) {
             disks.put(node.id(), PowerDisk.mount(image, node.data()));
         }

@@ -48,7 +48,7 @@ final class PowerNemesis implements Nemesis {
         disk.cutPower();
         node.kill();
         // The lambda runs later to heal the fault.
-        return Evidence.injection(node.id(), () -> {
+        return new Injection(node.id(), () -> {
             boolean unsyncedFileLost = disk.restorePower();
             node.start();
             return Evidence.of("unsynced files lost", unsyncedFileLost ? 1 : 0);

@@ -74,7 +74,7 @@ record RoleNemesis(Kind kind, boolean targetsLeader) implements Nemesis {
         }
         Node victim = candidates.get(context.random().nextInt(candidates.size()));
         long injectedNanos = System.nanoTime();
-        Evidence.Healer healer = startFault(context, victim);
+        Injection.Healer healer = startFault(context, victim);
         JsonObject historyValue = new JsonObject();
         historyValue.addProperty("node", victim.id());
         historyValue.addProperty("at", injectedNanos);
@@ -89,13 +89,13 @@ record RoleNemesis(Kind kind, boolean targetsLeader) implements Nemesis {
         if (kind == Kind.RESTART) {
             // A restart ends at once, so the later healing only returns this evidence.
             var evidence = healer.heal();
-            return Evidence.injection(targetDescription, historyValue, () -> evidence);
+            return new Injection(targetDescription, historyValue, () -> evidence);
         }
-        return Evidence.injection(targetDescription, historyValue, healer);
+        return new Injection(targetDescription, historyValue, healer);
     }
 
     /** Starts the fault, and returns an action that ends it and returns counters that prove its effect. */
-    private Evidence.Healer startFault(FaultContext context, Node victim) throws IOException, InterruptedException {
+    private Injection.Healer startFault(FaultContext context, Node victim) throws IOException, InterruptedException {
         return switch (kind) {
             case KILL -> KillNemesis.kill(List.of(victim));
             case STOP, RESTART -> {

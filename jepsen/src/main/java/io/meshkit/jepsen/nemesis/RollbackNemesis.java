@@ -42,7 +42,7 @@ record RollbackNemesis() implements Nemesis {
         }
         long indexAtCopy = lastLogIndex(context, node);
         // The lambda runs when the fault is healed.
-        return Evidence.injection(node.id(), () -> {
+        return new Injection(node.id(), () -> {
             if (!context.cluster().isReady(context.cluster().awaitReady(READY_TIMEOUT))) {
                 return Evidence.noEffect("not rolled back: not every member was up to date");
             }

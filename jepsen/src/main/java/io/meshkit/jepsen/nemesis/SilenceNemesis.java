@@ -35,11 +35,10 @@ final class SilenceNemesis implements Nemesis {
         // The availability checker allows for the time in which the clients notice.
         JsonObject historyValue = new JsonObject();
         historyValue.addProperty("silenced", System.nanoTime());
-        return Evidence.injection(
-                includesMembers ? "all connections" : "the clients' connections", historyValue, () -> {
-                    long dropped = context.network().endSilence() - droppedBefore;
-                    droppedBefore += dropped;
-                    return Evidence.of("packets dropped", dropped);
-                });
+        return new Injection(includesMembers ? "all connections" : "the clients' connections", historyValue, () -> {
+            long dropped = context.network().endSilence() - droppedBefore;
+            droppedBefore += dropped;
+            return Evidence.of("packets dropped", dropped);
+        });
     }
 }

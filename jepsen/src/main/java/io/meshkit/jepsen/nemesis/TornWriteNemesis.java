@@ -3,6 +3,7 @@ package io.meshkit.jepsen.nemesis;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.TearingDisk;
 import io.meshkit.jepsen.disk.TearingDisk.TornWriteCounts;
+import io.meshkit.jepsen.disk.VolatileDisk;
 import io.meshkit.jepsen.os.Capability;
 import io.meshkit.process.Poller;
 import java.io.IOException;
@@ -48,15 +49,17 @@ record TornWriteNemesis() implements Nemesis {
     @Override
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         SequencedMap<Node, TearingDisk> victims = pickVictims(context);
+        List<VolatileDisk> devices =
+                victims.values().stream().map(TearingDisk::device).toList();
         victims.keySet().forEach(Node::expectExit);
-        victims.values().forEach(TearingDisk::failAtNextSync);
-        Poller.await(SYNC_TIMEOUT_MS, 1, () -> victims.values().stream().anyMatch(TearingDisk::isFailing));
+        devices.forEach(VolatileDisk::failAtNextSync);
+        Poller.await(SYNC_TIMEOUT_MS, 1, () -> devices.stream().anyMatch(VolatileDisk::isFailing));
         victims.keySet().forEach(Node::beginKill); // Kill the nodes first, so that they cannot react to the I/O errors.
-        victims.values().forEach(TearingDisk::cutPower);
+        devices.forEach(VolatileDisk::cutPower);
         for (Node node : victims.keySet()) {
             node.kill();
         }
-        return Evidence.injection(
+        return new Injection(
                 String.join(",", victims.keySet().stream().map(Node::id).toList()), () -> {
                     long lost = 0;
                     long kept = 0;

@@ -36,8 +36,7 @@ record TransferNemesis() implements Nemesis {
         } while (!transferred && System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(RETRY_TIMEOUT_MS));
         long transferCount = transferred ? 1 : 0;
         // A transfer needs no healing, so the callback that ends the fault only reports the evidence.
-        return Evidence.injection(
-                formerLeader + " to " + newLeader, () -> Evidence.of("leader changed", transferCount));
+        return new Injection(formerLeader + " to " + newLeader, () -> Evidence.of("leader changed", transferCount));
     }
 
     private static Node pickFollower(FaultContext context, String leader) {

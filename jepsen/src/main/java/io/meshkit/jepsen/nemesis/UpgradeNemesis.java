@@ -49,7 +49,7 @@ final class UpgradeNemesis implements Nemesis {
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         Cluster cluster = context.cluster();
         if (!cluster.isReady(cluster.awaitReady(READY_TIMEOUT))) {
-            return Evidence.injection("no member", () -> Evidence.noEffect("not every member was ready at the start"));
+            return new Injection("no member", () -> Evidence.noEffect("not every member was ready at the start"));
         }
         boolean isUpgrade = shouldUpgradeNext(cluster);
         Node member = pickNextNode(context, isUpgrade);
@@ -58,7 +58,7 @@ final class UpgradeNemesis implements Nemesis {
         String target = member.id() + (wasLeader ? ", the leader," : "") + (isUpgrade ? " forward" : " back");
         if (!switched) {
             isUnfinished = false; // The rollout has failed, so stop extending the load.
-            return Evidence.injection(target, () -> Evidence.noEffect("did not become ready with the other version"));
+            return new Injection(target, () -> Evidence.noEffect("did not become ready with the other version"));
         }
         versionSwitches++;
         downgrades += isUpgrade ? 0 : 1;
@@ -68,7 +68,7 @@ final class UpgradeNemesis implements Nemesis {
         // the one that it replaces. The leader is then among the nodes that can be switched next.
         boolean nextIsUpgrade = shouldUpgradeNext(cluster);
         boolean firstVersionLed = letVersionLead(cluster, nextIsUpgrade);
-        return Evidence.injection(target, () -> {
+        return new Injection(target, () -> {
             boolean secondVersionLed = letVersionLead(cluster, !nextIsUpgrade);
             isUnfinished &= !isRolloutComplete();
             SequencedMap<String, Long> evidence = new LinkedHashMap<>();

@@ -38,12 +38,12 @@ record WipeNemesis() implements Nemesis {
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         Node node = context.pickVictim();
         if (!context.cluster().isReady(context.cluster().awaitReady(READY_TIMEOUT))) {
-            return Evidence.injection(node.id(), () -> Evidence.noEffect("not wiped: not every member was up to date"));
+            return new Injection(node.id(), () -> Evidence.noEffect("not wiped: not every member was up to date"));
         }
         node.kill();
         FileTrees.deleteContents(node.data());
         // The lambda runs when the fault is healed.
-        return Evidence.injection(node.id(), () -> {
+        return new Injection(node.id(), () -> {
             node.start();
             return Evidence.of("serves and votes with new data", awaitRecovery(context, node) ? 1 : 0);
         });

@@ -67,7 +67,7 @@ record WorkerNemesis(Kind kind) implements Nemesis {
                 .filter(FleetWorker::hasStartedWork)
                 .toList();
         if (candidates.isEmpty()) {
-            return Evidence.injection("none", () -> Evidence.of("workers at work", 0));
+            return new Injection("none", () -> Evidence.of("workers at work", 0));
         }
         FleetWorker worker = candidates.get(context.random().nextInt(candidates.size()));
         return switch (kind) {
@@ -81,7 +81,7 @@ record WorkerNemesis(Kind kind) implements Nemesis {
 
     private static Injection kill(FleetWorker worker) throws InterruptedException {
         boolean killed = worker.kill();
-        return Evidence.injection(worker.id(), () -> {
+        return new Injection(worker.id(), () -> {
             worker.start();
             return Evidence.of("ended by SIGKILL", killed ? 1 : 0);
         });
@@ -90,7 +90,7 @@ record WorkerNemesis(Kind kind) implements Nemesis {
     private static Injection pause(FleetWorker worker) throws IOException, InterruptedException {
         long start = System.nanoTime();
         boolean paused = worker.pause();
-        return Evidence.injection(worker.id(), () -> {
+        return new Injection(worker.id(), () -> {
             awaitLeaseExpiry(start);
             boolean stillPaused = worker.isPaused();
             worker.resume();
@@ -102,7 +102,7 @@ record WorkerNemesis(Kind kind) implements Nemesis {
         long start = System.nanoTime();
         long droppedBefore = context.network().isolatedPacketCount();
         context.network().isolate(Set.of(worker.id()));
-        return Evidence.injection(worker.id(), () -> {
+        return new Injection(worker.id(), () -> {
             awaitLeaseExpiry(start);
             long dropped = context.network().isolatedPacketCount() - droppedBefore;
             // Isolating an empty set ends the isolation.
@@ -117,7 +117,7 @@ record WorkerNemesis(Kind kind) implements Nemesis {
 
     private static Injection stopGracefully(FleetWorker worker) {
         worker.beginStop();
-        return Evidence.injection(worker.id(), () -> {
+        return new Injection(worker.id(), () -> {
             boolean exitedCleanly = worker.finishStop();
             worker.start();
             return Evidence.of("exited cleanly on request", exitedCleanly ? 1 : 0);
@@ -133,7 +133,7 @@ record WorkerNemesis(Kind kind) implements Nemesis {
                         .setHandOver(true)
                         .build(),
                 PeerAdminState.PEER_ADMIN_STATE_DRAINING);
-        return Evidence.injection(worker.id(), () -> {
+        return new Injection(worker.id(), () -> {
             boolean drained = drainStarted && awaitDrained(context, worker.id());
             boolean resumed = call(
                     context,

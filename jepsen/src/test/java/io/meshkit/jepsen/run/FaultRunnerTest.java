@@ -2,7 +2,6 @@ package io.meshkit.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import io.meshkit.jepsen.history.HistoryWriter;
 import io.meshkit.jepsen.nemesis.FaultContext;
@@ -29,7 +28,7 @@ class FaultRunnerTest {
     private final BlockingQueue<String> happened = new LinkedBlockingQueue<>();
 
     /** Injects no fault, and records when it would. */
-    private final class Telling implements Nemesis, Injection {
+    private final class Telling implements Nemesis {
         @Override
         public String name() {
             return "telling";
@@ -38,21 +37,10 @@ class FaultRunnerTest {
         @Override
         public Injection inject(FaultContext arena) {
             happened.add("injected");
-            return this;
+            return new Injection("nobody", JsonNull.INSTANCE, this::heal);
         }
 
-        @Override
-        public String target() {
-            return "nobody";
-        }
-
-        @Override
-        public JsonElement value() {
-            return JsonNull.INSTANCE;
-        }
-
-        @Override
-        public SequencedMap<String, Long> heal() {
+        private SequencedMap<String, Long> heal() {
             happened.add("healed");
             return new TreeMap<>(Map.of("told", 1L));
         }
