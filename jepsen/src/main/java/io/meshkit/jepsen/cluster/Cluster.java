@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.cluster;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
@@ -112,6 +114,12 @@ public final class Cluster implements AutoCloseable {
         return adminClient;
     }
 
+    /** Calls one node as the administrator, without retries. */
+    public <Q extends Message, R extends Message> R call(
+            String node, Duration timeout, MethodDescriptor<Q, R> method, Q request) {
+        return adminClient().call(method, request, new CallSettings(timeout, node, false));
+    }
+
     /** Writes a client certificate from the cluster's CA into the directory, as NAME.pem and NAME.key. */
     public void issueClientCertificate(Path outputDirectory, String name, String spiffeId) throws IOException {
         JoiningNodeFiles.writeClientCertificate(directory, outputDirectory, name, spiffeId);
@@ -133,6 +141,10 @@ public final class Cluster implements AutoCloseable {
     /** Returns the current members. */
     public synchronized List<Node> nodes() {
         return List.copyOf(members);
+    }
+
+    public List<Node> nodesExcept(String id) {
+        return nodes().stream().filter(node -> !node.id().equals(id)).toList();
     }
 
     /** Returns all nodes, including those that have not joined yet and those that have been removed. */

@@ -81,7 +81,7 @@ final class ClockNemesis implements Nemesis {
         if (clock == null) {
             throw new IllegalStateException("the fault was injected before it was prepared");
         }
-        int offsetSeconds = offsetsSeconds.get(context.random().nextInt(offsetsSeconds.size()));
+        int offsetSeconds = context.pick(offsetsSeconds);
         clock.setOffset(offsetSeconds);
         // The lambda runs later to heal the fault.
         return new Injection(node.id() + " by " + offsetSeconds + " s", () -> {

@@ -1,7 +1,6 @@
 package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.checker.registry.DiskToleranceChecker;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.BitFlip;
@@ -93,13 +92,8 @@ final class Corruption {
                 .setWaitMs(SCRUB_TIMEOUT.toMillis())
                 .build();
         try {
-            // Call only this node, without retries.
             Scrub scrub = context.cluster()
-                    .adminClient()
-                    .call(
-                            ScrubServiceGrpc.getStartScrubMethod(),
-                            request,
-                            new CallSettings(SCRUB_TIMEOUT, node.id(), false))
+                    .call(node.id(), SCRUB_TIMEOUT, ScrubServiceGrpc.getStartScrubMethod(), request)
                     .getScrub();
             return scrub.getState() == Scrub.State.PASSED;
         } catch (RegistryException e) {

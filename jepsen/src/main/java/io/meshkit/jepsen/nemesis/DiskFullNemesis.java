@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -67,8 +66,8 @@ final class DiskFullNemesis implements Nemesis {
         // The callback ends the fault, and returns the evidence that it took effect.
         return new Injection(node.id(), () -> {
             awaitDiskFullError(node, logOffset);
-            SequencedMap<String, Long> evidence = new LinkedHashMap<>();
-            evidence.put("disk-full errors in the node's log", countDiskFullLines(node, logOffset));
+            SequencedMap<String, Long> evidence =
+                    Evidence.of("disk-full errors in the node's log", countDiskFullLines(node, logOffset));
             if (node.awaitExit(EXIT_TIMEOUT)) {
                 evidence.put("stopped itself", 1L);
             }

@@ -7,9 +7,7 @@ import io.meshkit.jepsen.os.Capability;
 import io.meshkit.process.Poller;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -65,12 +63,10 @@ final class DiskLowNemesis implements Nemesis {
         disk.fillTo(FREE_BYTES_LEFT);
         // The lambda runs later, to heal the fault and collect the evidence.
         return new Injection(node.id() + (isLeader ? ", the leader" : ""), () -> {
-            SequencedMap<String, Long> evidence = new LinkedHashMap<>();
             boolean lowDiskReported = awaitDiskLowStatus(context.cluster(), node, true);
             disk.freeSpace();
             boolean lowDiskCleared = awaitDiskLowStatus(context.cluster(), node, false);
-            evidence.put("low disk reported and then cleared", lowDiskReported && lowDiskCleared ? 1L : 0L);
-            return evidence;
+            return Evidence.of("low disk reported and then cleared", lowDiskReported && lowDiskCleared ? 1L : 0L);
         });
     }
 

@@ -143,7 +143,7 @@ final class DiskNemesis implements Nemesis {
         if (candidates.isEmpty()) {
             throw new IOException("there is no " + (targetsLeader ? "leader" : "follower") + " for " + name());
         }
-        return candidates.get(context.random().nextInt(candidates.size()));
+        return context.pick(candidates);
     }
 
     private Injection injectSyncDelay(FaultContext context, Node victim, long syncMs) {

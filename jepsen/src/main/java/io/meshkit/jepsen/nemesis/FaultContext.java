@@ -30,4 +30,14 @@ public record FaultContext(Cluster cluster, Network network, Random random, Powe
                 .findFirst()
                 .orElse(candidates.get(randomIndex));
     }
+
+    /** Like {@link #pickVictim()}, but picks a random candidate if that node is not among the candidates. */
+    Node pickVictim(List<Node> candidates) {
+        Node victim = pickVictim();
+        return candidates.contains(victim) ? victim : pick(candidates);
+    }
+
+    <T> T pick(List<T> candidates) {
+        return candidates.get(random.nextInt(candidates.size()));
+    }
 }

@@ -1,7 +1,6 @@
 package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.process.Poller;
@@ -10,7 +9,6 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.SequencedMap;
@@ -80,8 +78,7 @@ record InstallNemesis() implements Nemesis {
     public Injection inject(FaultContext context) throws IOException, InterruptedException {
         Cluster cluster = context.cluster();
         Random random = context.random();
-        List<Node> followers = otherNodes(cluster, cluster.leader());
-        Node follower = followers.get(random.nextInt(followers.size()));
+        Node follower = context.pick(cluster.nodesExcept(cluster.leader()));
         DataFiles files = new DataFiles(follower);
         follower.kill();
         awaitLogCompaction(cluster, follower);
@@ -129,7 +126,7 @@ record InstallNemesis() implements Nemesis {
         }
         switch (leaderFault) {
             case HANDS_OVER -> {
-                List<Node> others = otherNodes(cluster, leader).stream()
+                List<Node> others = cluster.nodesExcept(leader).stream()
                         .filter(node -> node != follower)
                         .toList();
                 await(TRANSFER_TIMEOUT_MS, () -> LeadershipTransfer.transferTo(cluster, others.getFirst()));
@@ -143,15 +140,9 @@ record InstallNemesis() implements Nemesis {
         return leaderFault.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' ');
     }
 
-    private static List<Node> otherNodes(Cluster cluster, String excluded) {
-        return cluster.nodes().stream()
-                .filter(node -> !node.id().equals(excluded))
-                .toList();
-    }
-
     /** Triggers snapshots until no other node has the log entries that the follower needs next. */
     private static void awaitLogCompaction(Cluster cluster, Node follower) throws IOException, InterruptedException {
-        List<Node> senders = otherNodes(cluster, follower.id());
+        List<Node> senders = cluster.nodesExcept(follower.id());
         long lastLogIndex = highestLogIndex(cluster, senders.size());
         await(COMPACTION_TIMEOUT_MS, () -> {
             boolean allCompacted = true;
@@ -178,11 +169,11 @@ record InstallNemesis() implements Nemesis {
 
     static void createSnapshot(Cluster cluster, Node node) {
         try {
-            cluster.adminClient()
-                    .call(
-                            QuorumServiceGrpc.getCreateSnapshotMethod(),
-                            CreateSnapshotRequest.getDefaultInstance(),
-                            new CallSettings(CALL_TIMEOUT, node.id(), false));
+            cluster.call(
+                    node.id(),
+                    CALL_TIMEOUT,
+                    QuorumServiceGrpc.getCreateSnapshotMethod(),
+                    CreateSnapshotRequest.getDefaultInstance());
         } catch (RegistryException e) {
             // The caller tries again.
         }
@@ -199,8 +190,7 @@ record InstallNemesis() implements Nemesis {
             return Evidence.noEffect(
                     (fetched ? "" : "no snapshot installed; ") + (leaderChanged ? "" : "the leader did not change"));
         }
-        SequencedMap<String, Long> evidence = new LinkedHashMap<>();
-        evidence.put("snapshot installed", 1L);
+        SequencedMap<String, Long> evidence = Evidence.of("snapshot installed", 1L);
         evidence.put("leader changed", 1L);
         return evidence;
     }

@@ -1,6 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,15 +24,15 @@ record KillNemesis(boolean everyNode) implements Nemesis {
     }
 
     /** Kills the nodes, and returns the action that restarts them and reports the evidence. */
-    static Injection.Healer kill(List<Node> victims) throws InterruptedException {
-        List<Node> killedNodes = new ArrayList<>();
-        for (Node victim : victims) {
+    static Injection.Healer kill(List<? extends SupervisedProcess> victims) throws InterruptedException {
+        List<SupervisedProcess> killedNodes = new ArrayList<>();
+        for (SupervisedProcess victim : victims) {
             if (victim.kill()) {
                 killedNodes.add(victim);
             }
         }
         return () -> {
-            for (Node victim : victims) {
+            for (SupervisedProcess victim : victims) {
                 victim.start();
             }
             return Evidence.of("ended by SIGKILL", killedNodes.size());

@@ -1,7 +1,6 @@
 package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.process.Poller;
@@ -35,14 +34,13 @@ final class LeadershipTransfer {
         String leader = cluster.leader();
         if (!leader.isEmpty() && !leader.equals(member.id())) {
             try {
-                // The settings send the call to the current leader only, without retries.
-                cluster.adminClient()
-                        .call(
-                                QuorumServiceGrpc.getTransferLeadershipMethod(),
-                                TransferLeadershipRequest.newBuilder()
-                                        .setNode(member.id())
-                                        .build(),
-                                new CallSettings(CALL_TIMEOUT, leader, false));
+                cluster.call(
+                        leader,
+                        CALL_TIMEOUT,
+                        QuorumServiceGrpc.getTransferLeadershipMethod(),
+                        TransferLeadershipRequest.newBuilder()
+                                .setNode(member.id())
+                                .build());
             } catch (RegistryException e) {
                 return false;
             }

@@ -66,10 +66,7 @@ final class MemberNemesis implements Nemesis {
         if (candidates.isEmpty()) {
             throw new IllegalStateException("cannot remove a member: other faults need all of them");
         }
-        Node victim = context.pickVictim();
-        return candidates.contains(victim)
-                ? victim
-                : candidates.get(context.random().nextInt(candidates.size()));
+        return context.pickVictim(candidates);
     }
 
     /** A membership change, which returns false if it did not succeed. */

@@ -1,7 +1,6 @@
 package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.v1.AddQuorumMemberRequest;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -47,8 +47,7 @@ final class MembershipChanger {
         AddQuorumMemberRequest request = cluster.addMemberRequest(newNode);
         boolean succeeded = retryUntil(
                 members -> isMember(members, newNode),
-                (leader, members) -> cluster.adminClient()
-                        .call(QuorumServiceGrpc.getAddQuorumMemberMethod(), request, callSettingsFor(leader)));
+                leader -> cluster.call(leader, CALL_TIMEOUT, QuorumServiceGrpc.getAddQuorumMemberMethod(), request));
         if (succeeded) {
             cluster.markJoined(newNode);
         }
@@ -57,17 +56,17 @@ final class MembershipChanger {
 
     /** Removes a node permanently, and returns true on success. */
     boolean remove(Node removedNode) throws InterruptedException {
-        boolean succeeded = retryUntil(members -> isRemoved(members, removedNode), (leader, members) -> {
+        boolean succeeded = retryUntil(members -> isRemoved(members, removedNode), leader -> {
             if (!ensureNotLeader(leader, removedNode)) {
                 return;
             }
-            cluster.adminClient()
-                    .call(
-                            QuorumServiceGrpc.getRemoveQuorumMemberMethod(),
-                            RemoveQuorumMemberRequest.newBuilder()
-                                    .setNode(removedNode.id())
-                                    .build(),
-                            callSettingsFor(leader));
+            cluster.call(
+                    leader,
+                    CALL_TIMEOUT,
+                    QuorumServiceGrpc.getRemoveQuorumMemberMethod(),
+                    RemoveQuorumMemberRequest.newBuilder()
+                            .setNode(removedNode.id())
+                            .build());
         });
         if (succeeded) {
             cluster.markRemoved(removedNode);
@@ -78,23 +77,23 @@ final class MembershipChanger {
     /** Replaces a node with a running one, and returns true on success. */
     boolean replace(Node removedNode, Node newNode) throws InterruptedException {
         AddQuorumMemberRequest addresses = cluster.addMemberRequest(newNode);
-        boolean succeeded = retryUntil(
-                members -> isMember(members, newNode) && isRemoved(members, removedNode), (leader, members) -> {
+        boolean succeeded =
+                retryUntil(members -> isMember(members, newNode) && isRemoved(members, removedNode), leader -> {
                     if (!ensureNotLeader(leader, removedNode)) {
                         return;
                     }
-                    cluster.adminClient()
-                            .call(
-                                    QuorumServiceGrpc.getReplaceQuorumMemberMethod(),
-                                    ReplaceQuorumMemberRequest.newBuilder()
-                                            .setReplaced(removedNode.id())
-                                            .setNode(newNode.id())
-                                            .setHttpsAddress(addresses.getHttpsAddress())
-                                            .setGrpcAddress(addresses.getGrpcAddress())
-                                            .setRaftAddress(addresses.getRaftAddress())
-                                            .setNodeAddress(addresses.getNodeAddress())
-                                            .build(),
-                                    callSettingsFor(leader));
+                    cluster.call(
+                            leader,
+                            CALL_TIMEOUT,
+                            QuorumServiceGrpc.getReplaceQuorumMemberMethod(),
+                            ReplaceQuorumMemberRequest.newBuilder()
+                                    .setReplaced(removedNode.id())
+                                    .setNode(newNode.id())
+                                    .setHttpsAddress(addresses.getHttpsAddress())
+                                    .setGrpcAddress(addresses.getGrpcAddress())
+                                    .setRaftAddress(addresses.getRaftAddress())
+                                    .setNodeAddress(addresses.getNodeAddress())
+                                    .build());
                 });
         if (succeeded) {
             cluster.markJoined(newNode);
@@ -111,11 +110,11 @@ final class MembershipChanger {
         if (!leader.equals(removedNode.id())) {
             return true;
         }
-        cluster.adminClient()
-                .call(
-                        QuorumServiceGrpc.getTransferLeadershipMethod(),
-                        TransferLeadershipRequest.getDefaultInstance(),
-                        callSettingsFor(leader));
+        cluster.call(
+                leader,
+                CALL_TIMEOUT,
+                QuorumServiceGrpc.getTransferLeadershipMethod(),
+                TransferLeadershipRequest.getDefaultInstance());
         return false;
     }
 
@@ -141,12 +140,7 @@ final class MembershipChanger {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** One attempt at a membership change, sent to the given leader. */
-    private interface Attempt {
-        void send(String leader, ListQuorumMembersResponse members);
-    }
-
-    private boolean retryUntil(Predicate<ListQuorumMembersResponse> isDone, Attempt attempt)
+    private boolean retryUntil(Predicate<ListQuorumMembersResponse> isDone, Consumer<String> attempt)
             throws InterruptedException {
         long startNanos = System.nanoTime();
         while (!hasTimedOut(startNanos)) {
@@ -155,16 +149,16 @@ final class MembershipChanger {
                 if (leader.isEmpty()) {
                     lastError = "there is no leader";
                 } else {
-                    ListQuorumMembersResponse members = cluster.adminClient()
-                            .call(
-                                    QuorumServiceGrpc.getListQuorumMembersMethod(),
-                                    ListQuorumMembersRequest.getDefaultInstance(),
-                                    callSettingsFor(leader));
+                    ListQuorumMembersResponse members = cluster.call(
+                            leader,
+                            CALL_TIMEOUT,
+                            QuorumServiceGrpc.getListQuorumMembersMethod(),
+                            ListQuorumMembersRequest.getDefaultInstance());
                     if (isDone.test(members)) {
                         return true;
                     }
                     if (!isInProgress(members)) {
-                        attempt.send(leader, members);
+                        attempt.accept(leader);
                     }
                 }
             } catch (RegistryException e) {
@@ -177,11 +171,6 @@ final class MembershipChanger {
 
     private static boolean hasTimedOut(long startNanos) {
         return System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(CHANGE_TIMEOUT_MS);
-    }
-
-    /** Returns settings that send a call only to the leader, without retries. */
-    private static CallSettings callSettingsFor(String leader) {
-        return new CallSettings(CALL_TIMEOUT, leader, false);
     }
 
     private static boolean isInProgress(ListQuorumMembersResponse members) {

@@ -2,8 +2,6 @@ package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.jepsen.cluster.Node;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 
 /**
  * Freezes one node with SIGSTOP, and resumes it with SIGCONT when the fault is healed. The evidence that the fault took
@@ -29,9 +27,7 @@ record PauseNemesis() implements Nemesis {
         return () -> {
             boolean stillPaused = victim.isPaused();
             victim.resume();
-            SequencedMap<String, Long> evidence = new LinkedHashMap<>();
-            evidence.put("stopped in /proc until resumed", paused && stillPaused ? 1L : 0L);
-            return evidence;
+            return Evidence.of("stopped in /proc until resumed", paused && stillPaused ? 1L : 0L);
         };
     }
 }

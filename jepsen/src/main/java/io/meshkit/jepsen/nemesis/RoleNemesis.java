@@ -72,7 +72,7 @@ record RoleNemesis(Kind kind, boolean targetsLeader) implements Nemesis {
         if (candidates.isEmpty()) {
             throw new IOException("there is no leader for " + name());
         }
-        Node victim = candidates.get(context.random().nextInt(candidates.size()));
+        Node victim = context.pick(candidates);
         long injectedNanos = System.nanoTime();
         Injection.Healer healer = startFault(context, victim);
         JsonObject historyValue = new JsonObject();

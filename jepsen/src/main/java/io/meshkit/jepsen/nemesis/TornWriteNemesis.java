@@ -82,11 +82,7 @@ record TornWriteNemesis() implements Nemesis {
         if (eligibleNodes.isEmpty()) {
             throw new IllegalStateException("cannot inject torn writes: other faults already use every node's disk");
         }
-        Node victim = context.pickVictim();
-        List<Node> victims = List.of(
-                eligibleNodes.contains(victim)
-                        ? victim
-                        : eligibleNodes.get(context.random().nextInt(eligibleNodes.size())));
+        List<Node> victims = List.of(context.pickVictim(eligibleNodes));
         if (context.random().nextInt(ALL_NODES_ONE_IN) == 0) {
             victims = eligibleNodes;
         }
@@ -102,8 +98,7 @@ record TornWriteNemesis() implements Nemesis {
         if (lost == 0 || kept == 0) {
             return Evidence.of("unsynced pieces lost beside others that are kept", 0);
         }
-        SequencedMap<String, Long> evidence = new LinkedHashMap<>();
-        evidence.put("unsynced pieces lost", lost);
+        SequencedMap<String, Long> evidence = Evidence.of("unsynced pieces lost", lost);
         evidence.put("kept", kept);
         return evidence;
     }

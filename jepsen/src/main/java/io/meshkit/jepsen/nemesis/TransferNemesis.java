@@ -1,7 +1,6 @@
 package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.jepsen.cluster.Node;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,7 +26,7 @@ record TransferNemesis() implements Nemesis {
         boolean transferred;
         do {
             formerLeader = context.cluster().leader();
-            Node target = pickFollower(context, formerLeader);
+            Node target = context.pick(context.cluster().nodesExcept(formerLeader));
             newLeader = target.id();
             transferred = !formerLeader.isEmpty() && LeadershipTransfer.transferTo(context.cluster(), target);
             if (!transferred) {
@@ -37,12 +36,5 @@ record TransferNemesis() implements Nemesis {
         long transferCount = transferred ? 1 : 0;
         // A transfer needs no healing, so the callback that ends the fault only reports the evidence.
         return new Injection(formerLeader + " to " + newLeader, () -> Evidence.of("leader changed", transferCount));
-    }
-
-    private static Node pickFollower(FaultContext context, String leader) {
-        List<Node> followers = context.cluster().nodes().stream()
-                .filter(node -> !node.id().equals(leader))
-                .toList();
-        return followers.get(context.random().nextInt(followers.size()));
     }
 }

@@ -69,22 +69,14 @@ record WorkerNemesis(Kind kind) implements Nemesis {
         if (candidates.isEmpty()) {
             return new Injection("none", () -> Evidence.of("workers at work", 0));
         }
-        FleetWorker worker = candidates.get(context.random().nextInt(candidates.size()));
+        FleetWorker worker = context.pick(candidates);
         return switch (kind) {
-            case KILL -> kill(worker);
+            case KILL -> new Injection(worker.id(), KillNemesis.kill(List.of(worker)));
             case PAUSE -> pause(worker);
             case CUT -> isolate(context, worker);
             case RETIRE -> stopGracefully(worker);
             case DRAIN -> drain(context, worker);
         };
-    }
-
-    private static Injection kill(FleetWorker worker) throws InterruptedException {
-        boolean killed = worker.kill();
-        return new Injection(worker.id(), () -> {
-            worker.start();
-            return Evidence.of("ended by SIGKILL", killed ? 1 : 0);
-        });
     }
 
     private static Injection pause(FleetWorker worker) throws IOException, InterruptedException {
