@@ -2,10 +2,10 @@ package io.meshkit.jepsen.sim;
 
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.rows.Bytes;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.AuditEntry;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.TreeMap;
@@ -153,25 +153,21 @@ final class Invariants {
     }
 
     private static String digest(WriteBatch batch) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (WriteBatch.Write write : batch.writes()) {
-                digest.update(write.table().name().getBytes(java.nio.charset.StandardCharsets.UTF_8));
-                switch (write) {
-                    case WriteBatch.Put put -> {
-                        digest.update(put.key());
-                        digest.update(put.value());
-                    }
-                    case WriteBatch.Delete delete -> digest.update(delete.key());
-                    case WriteBatch.DeleteRange range -> {
-                        digest.update(range.from());
-                        digest.update(range.to());
-                    }
+        MessageDigest digest = Bytes.sha256();
+        for (WriteBatch.Write write : batch.writes()) {
+            digest.update(write.table().name().getBytes(java.nio.charset.StandardCharsets.UTF_8));
+            switch (write) {
+                case WriteBatch.Put put -> {
+                    digest.update(put.key());
+                    digest.update(put.value());
+                }
+                case WriteBatch.Delete delete -> digest.update(delete.key());
+                case WriteBatch.DeleteRange range -> {
+                    digest.update(range.from());
+                    digest.update(range.to());
                 }
             }
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
         }
+        return HexFormat.of().formatHex(digest.digest());
     }
 }

@@ -25,8 +25,9 @@ import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.ShardMutationResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -294,40 +295,25 @@ final class SimClients {
 
     private void keepAlive(Client client, SimNode node, GrantedLease lease, JsonObject ttl) {
         int requestNumber = client.begin("lease-keepalive", lease.key, JsonNull.INSTANCE, null, ttl);
-        var unused = node.lessor
-                .keepAlive(lease.id)
-                .whenComplete((keepAliveResult, failure) -> invariants.guard(() -> {
-                    if (client.requestNumber != requestNumber || !client.busy) {
-                        return;
-                    }
-                    if (failure != null) {
-                        onFailure(client, SimNode.toRegistryException(failure));
-                    } else if (keepAliveResult == SimLessor.KeepAliveResult.YES) {
-                        client.end(EventType.OK, client.value, new JsonObject());
-                    } else {
-                        JsonObject details = new JsonObject();
-                        details.addProperty(
-                                "error",
-                                keepAliveResult == SimLessor.KeepAliveResult.GONE ? "LEASE_EXPIRED" : "NO_LEADER");
-                        client.end(EventType.FAIL, client.value, details);
-                    }
-                }));
+        onResponse(client, requestNumber, node.lessor.keepAlive(lease.id), keepAliveResult -> {
+            if (keepAliveResult == SimLessor.KeepAliveResult.YES) {
+                client.end(EventType.OK, client.value, new JsonObject());
+            } else {
+                JsonObject details = new JsonObject();
+                details.addProperty(
+                        "error", keepAliveResult == SimLessor.KeepAliveResult.GONE ? "LEASE_EXPIRED" : "NO_LEADER");
+                client.end(EventType.FAIL, client.value, details);
+            }
+        });
     }
 
     private void readLease(Client client, SimNode node, GrantedLease lease) {
         int requestNumber = client.begin("lease-read", lease.key, JsonNull.INSTANCE, null);
-        var unused = node.lessor
-                .isAlive(lease.id)
-                .whenComplete((exists, failure) -> invariants.guard(() -> {
-                    if (client.requestNumber != requestNumber || !client.busy) {
-                        return;
-                    }
-                    if (failure != null) {
-                        onFailure(client, SimNode.toRegistryException(failure));
-                    } else {
-                        client.end(EventType.OK, new JsonPrimitive(exists), new JsonObject());
-                    }
-                }));
+        onResponse(
+                client,
+                requestNumber,
+                node.lessor.isAlive(lease.id),
+                exists -> client.end(EventType.OK, new JsonPrimitive(exists), new JsonObject()));
     }
 
     void giveUp(int clientIndex) {
@@ -362,25 +348,29 @@ final class SimClients {
 
     private void mutate(Client client, SimNode node, Mutation mutation) {
         int requestNumber = client.begin(mutation.operationName, mutation.key, mutation.value, mutation);
-        var unused = node.propose(mutation.command, DEADLINE_MS)
-                .whenComplete((outcome, failure) -> invariants.guard(() -> {
-                    if (client.requestNumber == requestNumber && client.busy) {
-                        onOutcome(client, mutation, outcome, failure);
-                    }
-                }));
+        onResponse(client, requestNumber, node.propose(mutation.command, DEADLINE_MS), outcome -> {
+            if (outcome.hasRejection()) {
+                JsonObject details = new JsonObject();
+                details.addProperty("error", outcome.getRejection().getCode());
+                client.end(EventType.FAIL, mutation.value, details);
+            } else {
+                onSuccess(client, mutation, outcome);
+            }
+        });
     }
 
-    private void onOutcome(
-            Client client, Mutation mutation, @Nullable CommandOutcome outcome, @Nullable Throwable failure) {
-        if (failure != null || outcome == null) {
-            onFailure(client, SimNode.toRegistryException(Objects.requireNonNull(failure)));
-        } else if (outcome.hasRejection()) {
-            JsonObject details = new JsonObject();
-            details.addProperty("error", outcome.getRejection().getCode());
-            client.end(EventType.FAIL, mutation.value, details);
-        } else {
-            onSuccess(client, mutation, outcome);
-        }
+    /** Ends the client's request with the response or its failure, unless the client has given up on it. */
+    private <T> void onResponse(Client client, int requestNumber, CompletableFuture<T> response, Consumer<T> onResult) {
+        var unused = response.whenComplete((result, failure) -> invariants.guard(() -> {
+            if (client.requestNumber != requestNumber || !client.busy) {
+                return;
+            }
+            if (failure != null) {
+                onFailure(client, SimNode.toRegistryException(failure));
+            } else {
+                onResult.accept(result);
+            }
+        }));
     }
 
     private static void onFailure(Client client, RegistryException failure) {
@@ -423,18 +413,8 @@ final class SimClients {
 
     private void read(Client client, SimNode node, String key) {
         int requestNumber = client.begin("read", key, JsonNull.INSTANCE, null);
-        var unused = node.leaderReadIndex(DEADLINE_MS)
-                .thenCompose(node::whenApplied)
-                .whenComplete((index, failure) -> invariants.guard(() -> {
-                    if (client.requestNumber != requestNumber || !client.busy) {
-                        return;
-                    }
-                    if (failure != null) {
-                        onFailure(client, SimNode.toRegistryException(failure));
-                    } else {
-                        completeRead(client, node.state.view(), key);
-                    }
-                }));
+        CompletableFuture<Long> applied = node.leaderReadIndex(DEADLINE_MS).thenCompose(node::whenApplied);
+        onResponse(client, requestNumber, applied, index -> completeRead(client, node.state.view(), key));
     }
 
     private static void completeRead(Client client, StoreView view, String key) {

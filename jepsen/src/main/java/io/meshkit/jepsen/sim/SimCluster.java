@@ -23,7 +23,6 @@ import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.Shard;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -38,7 +37,7 @@ import java.util.OptionalInt;
  * <p>The history records the clients' operations for the checkers. The trace is a running hash of all steps and node
  * states, with which tests verify that runs are deterministic. Not thread-safe.
  */
-final class SimCluster implements SimWorld {
+final class SimCluster {
     private final List<SimNode> nodes = new ArrayList<>();
     private final SimNetwork network;
     private final SimClock clock;
@@ -46,17 +45,12 @@ final class SimCluster implements SimWorld {
     private final Invariants invariants = new Invariants();
     private final SimClients clients = new SimClients(Simulation.CLIENTS, history, invariants);
     private final SimWatches watches = new SimWatches(Simulation.WATCHES, history);
-    private final MessageDigest trace;
+    private final MessageDigest trace = Bytes.sha256();
     private long clusterChangeCount;
 
     SimCluster(int count, Simulation.NodeFactory nodeFactory) {
         network = new SimNetwork(count);
         clock = new SimClock(count);
-        try {
-            trace = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
         for (int id = 0; id < count; id++) {
             nodes.add(nodeFactory.create(id, count, this));
         }
@@ -334,38 +328,32 @@ final class SimCluster implements SimWorld {
     }
 
     private String digest(WriteBatch content) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (WriteBatch.Write write : content.writes()) {
-                if (write instanceof WriteBatch.Put put) {
-                    digest.update(put.key());
-                    digest.update(put.value());
-                }
+        MessageDigest digest = Bytes.sha256();
+        for (WriteBatch.Write write : content.writes()) {
+            if (write instanceof WriteBatch.Put put) {
+                digest.update(put.key());
+                digest.update(put.value());
             }
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
         }
+        return HexFormat.of().formatHex(digest.digest());
     }
 
-    @Override
-    public void send(SimMessage message) {
+    void send(SimMessage message) {
         network.send(message);
     }
 
-    @Override
-    public SimClock clock() {
+    SimClock clock() {
         return clock;
     }
 
-    @Override
-    public void onApplied(SimNode node, long index, SimEntry entry, SimState.Change change) {
+    /** Called after the node has applied an entry. */
+    void onApplied(SimNode node, long index, SimEntry entry, SimState.Change change) {
         invariants.onApplied(node, index, entry, change);
         watches.onApplied(node, change.entries());
     }
 
-    @Override
-    public void onSnapshotInstalled(SimNode node) {
+    /** Called after the node has installed a snapshot. */
+    void onSnapshotInstalled(SimNode node) {
         LogPosition position = node.state.position();
         if (position.index() != node.commitIndex()) {
             throw new BrokenInvariant("n" + node.id + " installed a state with a different index than announced");
@@ -373,13 +361,12 @@ final class SimCluster implements SimWorld {
         watches.onSnapshotInstalled(node);
     }
 
-    @Override
-    public void beforeTruncate(SimNode node, long index) {
+    /** Called before the node truncates its log from this index on. */
+    void beforeTruncate(SimNode node, long index) {
         invariants.beforeTruncate(node, index);
     }
 
-    @Override
-    public void onCrashed(SimNode node) {
+    void onCrashed(SimNode node) {
         watches.onCrashed(node);
     }
 }

@@ -33,11 +33,6 @@ final class SimHistory {
         nanos = nowNanos + stepCount;
     }
 
-    /** Returns the timestamp of the current step. */
-    long nanos() {
-        return nanos;
-    }
-
     long size() {
         return events.size();
     }

@@ -30,7 +30,7 @@ class SimNode {
     private static final int ENTRIES_PER_MESSAGE = 4;
 
     final int id;
-    final SimWorld world;
+    final SimCluster world;
     final SimLog log = new SimLog();
     final SimState state;
     private final int nodeCount;
@@ -55,7 +55,7 @@ class SimNode {
     private final SimFailover failover;
     private final TreeMap<Long, CompletableFuture<Long>> applyWaiters = new TreeMap<>();
 
-    SimNode(int id, int nodeCount, SimWorld world, SimState state) {
+    SimNode(int id, int nodeCount, SimCluster world, SimState state) {
         this.id = id;
         this.nodeCount = nodeCount;
         this.world = world;
@@ -66,7 +66,7 @@ class SimNode {
     }
 
     /** Returns a node without deliberate bugs. */
-    static SimNode withoutBugs(int id, int nodeCount, SimWorld world) {
+    static SimNode withoutBugs(int id, int nodeCount, SimCluster world) {
         return new SimNode(id, nodeCount, world, new SimState());
     }
 

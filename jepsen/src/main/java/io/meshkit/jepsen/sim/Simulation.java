@@ -32,7 +32,7 @@ public final class Simulation {
     /** Creates the nodes. Tests supply nodes with deliberate bugs. */
     @FunctionalInterface
     interface NodeFactory {
-        SimNode create(int id, int nodes, SimWorld world);
+        SimNode create(int id, int nodes, SimCluster world);
     }
 
     private final SimCluster cluster;
