@@ -3,23 +3,24 @@ package io.meshkit.jepsen.run;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.workload.Documents;
 import io.meshkit.jepsen.workload.RecordMapping;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListAuditResponse;
+import io.meshkit.v1.ListConfigRequest;
+import io.meshkit.v1.ListConfigResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
-import io.meshkit.v1.RegistryRecord;
 import java.time.Duration;
 import java.util.List;
 
@@ -121,54 +122,21 @@ final class FinalStateReader {
     }
 
     private void recordState() {
-        long[] revision = {0};
         JsonObject state = new JsonObject();
-        RecordMapping.Reader reader = new RecordMapping.Reader() {
-            @Override
-            public <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request) {
-                R response = client.call(method, withReadOptions(request), CALL_TIMEOUT);
-                // Every list response has read_info.revision. Use reflection, because the response types differ.
-                Message info = (Message)
-                        response.getField(response.getDescriptorForType().findFieldByName("read_info"));
-                revision[0] = (Long) info.getField(info.getDescriptorForType().findFieldByName("revision"));
-                return response;
+        ListConfigRequest.Builder request = ListConfigRequest.newBuilder().setRead(readOptions);
+        request.getPageBuilder().setSize(PAGE_SIZE);
+        ListConfigResponse page;
+        do {
+            page = client.call(ConfigServiceGrpc.getListConfigMethod(), request.build(), CALL_TIMEOUT);
+            for (ConfigDocument document : page.getConfigsList()) {
+                String key = recordMapping.key("config", document.getName());
+                if (key != null) {
+                    state.add(key, Documents.value(document));
+                }
             }
-        };
-        for (RegistryRecord record : recordMapping.readAll(reader)) {
-            String key = recordMapping.key(kind(record), name(record));
-            if (key != null) {
-                JsonElement value = recordMapping.value(record);
-                state.add(key, value);
-            }
-        }
-        append("state", state, revision[0]);
-    }
-
-    @SuppressWarnings("unchecked") // A message's builder builds a message of the same type.
-    private <Q extends Message> Q withReadOptions(Q request) {
-        FieldDescriptor field = request.getDescriptorForType().findFieldByName("read");
-        return (Q) request.toBuilder().setField(field, readOptions).build();
-    }
-
-    private static String kind(RegistryRecord record) {
-        return switch (record.getRecordCase()) {
-            case PEER -> "peer";
-            case CLUSTER -> "cluster";
-            case SHARD -> "shard";
-            case CONFIG -> "config";
-            default -> "";
-        };
-    }
-
-    private static String name(RegistryRecord record) {
-        return switch (record.getRecordCase()) {
-            case PEER -> record.getPeer().getId();
-            case CLUSTER -> record.getCluster().getId();
-            case SHARD ->
-                record.getShard().getNamespace() + "/" + record.getShard().getShardId();
-            case CONFIG -> record.getConfig().getName();
-            default -> "";
-        };
+            request.getPageBuilder().setCursor(page.getNextCursor());
+        } while (!page.getNextCursor().isEmpty());
+        append("state", state, page.getReadInfo().getRevision());
     }
 
     /** Adds an event to the history. A revision of 0 is omitted. */

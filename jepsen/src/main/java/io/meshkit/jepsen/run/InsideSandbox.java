@@ -68,7 +68,7 @@ final class InsideSandbox {
             }
             result = options.isMultiRegion()
                     ? new MirrorRun(options, out).run(faultSelection)
-                    : new Run(options, faultSelection.supported(), faultSelection, out).run();
+                    : new Run(options, faultSelection, out).run();
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
             out.println("UNKNOWN: the run could not be completed: " + e.getMessage());
             return Verdict.UNKNOWN.exitCode();

@@ -54,16 +54,17 @@ final class Run {
     private static final List<String> INDIVIDUALLY_WATCHED_KEYS = List.of("jepsen.w0", "jepsen.w1");
 
     private final RunOptions options;
+    /** The fault injectors that this machine supports, by name. */
     private final Map<String, Nemesis> nemeses;
+
     private final FaultSelection faultSelection;
     private final PrintStream out;
     private final List<Judgement> judgements = new ArrayList<>();
     private final SequencedMap<String, String> recordedSettings = new LinkedHashMap<>();
 
-    /** @param nemeses the fault injectors that this machine supports, by name */
-    Run(RunOptions options, Map<String, Nemesis> nemeses, FaultSelection faultSelection, PrintStream out) {
+    Run(RunOptions options, FaultSelection faultSelection, PrintStream out) {
         this.options = options;
-        this.nemeses = nemeses;
+        this.nemeses = faultSelection.supported();
         this.faultSelection = faultSelection;
         this.out = out;
     }

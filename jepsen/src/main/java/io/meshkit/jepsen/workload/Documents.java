@@ -12,13 +12,9 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
-import io.meshkit.v1.ListConfigRequest;
-import io.meshkit.v1.ListConfigResponse;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.RegistryRecord;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class Documents {
     public static final String PREFIX = "jepsen.";
     private static final String VALUE_FIELD = "v";
-    private static final int PAGE_SIZE = 500;
 
     private Documents() {}
 
@@ -91,22 +86,6 @@ public final class Documents {
         @Override
         public JsonElement value(RegistryRecord record) {
             return Documents.value(record.getConfig());
-        }
-
-        @Override
-        public List<RegistryRecord> readAll(Reader reader) {
-            List<RegistryRecord> records = new ArrayList<>();
-            ListConfigRequest.Builder request = ListConfigRequest.newBuilder();
-            request.getPageBuilder().setSize(PAGE_SIZE);
-            ListConfigResponse page;
-            do {
-                page = reader.call(ConfigServiceGrpc.getListConfigMethod(), request.build());
-                page.getConfigsList()
-                        .forEach(config -> records.add(
-                                RegistryRecord.newBuilder().setConfig(config).build()));
-                request.getPageBuilder().setCursor(page.getNextCursor());
-            } while (!page.getNextCursor().isEmpty());
-            return records;
         }
     };
 }

@@ -4,12 +4,9 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,18 +31,7 @@ public interface RecordMapping {
         public JsonElement value(RegistryRecord record) {
             throw new IllegalStateException("this workload does not map records to checked values");
         }
-
-        @Override
-        public List<RegistryRecord> readAll(Reader reader) {
-            return List.of();
-        }
     };
-
-    /** Performs read RPCs on one node. */
-    @FunctionalInterface
-    interface Reader {
-        <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request);
-    }
 
     /** Returns true if the audit log and the state must be read at the end of the run. */
     boolean isChecked();
@@ -60,9 +46,6 @@ public interface RecordMapping {
 
     /** Returns a record's value in the history. */
     JsonElement value(RegistryRecord record);
-
-    /** Reads all records of the kinds that the workload writes. */
-    List<RegistryRecord> readAll(Reader reader);
 
     /** Returns the keys and new values that an audit entry changed. The value is null for a deletion. */
     default JsonArray changes(AuditEntry entry) {

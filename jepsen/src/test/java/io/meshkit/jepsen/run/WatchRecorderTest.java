@@ -49,11 +49,6 @@ class WatchRecorderTest {
         public JsonElement value(RegistryRecord record) {
             return new JsonPrimitive(record.getConfig().getName());
         }
-
-        @Override
-        public List<RegistryRecord> readAll(Reader reader) {
-            return List.of();
-        }
     };
 
     @BeforeEach
