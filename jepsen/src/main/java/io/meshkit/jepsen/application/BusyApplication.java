@@ -12,6 +12,7 @@ import io.meshkit.client.ShardHandler;
 import io.meshkit.client.ShardOwner;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
@@ -189,9 +190,7 @@ public final class BusyApplication implements AutoCloseable {
             recordProblem("client-failed", "a call has not returned, or a watch has not received a write");
         }
         recording = false;
-        JsonObject value = new JsonObject();
-        value.addProperty("calls", completedCalls.get());
-        value.addProperty("events", informerEvents.get());
+        JsonObject value = JsonObjects.of("calls", completedCalls.get(), "events", informerEvents.get());
         history.append(name, EventType.INFO, "client-end", null, value);
     }
 

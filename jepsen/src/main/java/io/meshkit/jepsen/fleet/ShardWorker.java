@@ -14,6 +14,7 @@ import io.meshkit.jepsen.client.Outcome;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.workload.Completion;
 import io.meshkit.jepsen.workload.Documents;
 import io.meshkit.jepsen.workload.OwnedShards;
@@ -192,12 +193,8 @@ public final class ShardWorker implements ShardHandler {
     }
 
     private void recordWork(OwnedShard shard, long fromNanos, long toNanos) {
-        JsonObject span = new JsonObject();
-        span.addProperty("from", fromNanos);
-        span.addProperty("to", toNanos);
-        JsonObject details = new JsonObject();
-        details.addProperty("epoch", shard.epoch());
-        history.append(name, EventType.INFO, "own-work", shard.id(), span, details);
+        JsonObject span = JsonObjects.of("from", fromNanos, "to", toNanos);
+        history.append(name, EventType.INFO, "own-work", shard.id(), span, JsonObjects.of("epoch", shard.epoch()));
     }
 
     /** Sends a fenced write asynchronously, and records it in the history. */
@@ -239,8 +236,7 @@ public final class ShardWorker implements ShardHandler {
     private static Completion failedCompletion(JsonPrimitive writtenValue, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        JsonObject errorDetails = new JsonObject();
-        errorDetails.addProperty("error", Outcome.errorName(cause));
+        JsonObject errorDetails = JsonObjects.of("error", Outcome.errorName(cause));
         return new Completion(Outcome.classifyWrite(cause), writtenValue, errorDetails);
     }
 }

@@ -5,6 +5,7 @@ import io.meshkit.jepsen.checker.registry.DiskToleranceChecker;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.VolatileDisk;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.os.Capability;
 import java.io.IOException;
 import java.time.Duration;
@@ -109,9 +110,8 @@ final class DiskNemesis implements Nemesis {
         }
         boolean targetsLeader = leaderIsNext;
         Node victim = pickVictim(context, targetsLeader);
-        JsonObject startEventValue = new JsonObject();
-        startEventValue.addProperty("node", victim.id());
-        startEventValue.addProperty(DiskToleranceChecker.WRITE_GAP_LIMIT_KEY, kind.boundMs);
+        JsonObject startEventValue =
+                JsonObjects.of("node", victim.id(), DiskToleranceChecker.WRITE_GAP_LIMIT_KEY, kind.boundMs);
         Injection fault = switch (kind) {
             case HANG -> injectSyncDelay(context, victim, Long.MAX_VALUE);
             case SLOW -> injectSyncDelay(context, victim, DiskToleranceChecker.SLOW_WRITE_MS);

@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.os.Capability;
 import io.meshkit.process.Poller;
 import io.meshkit.v1.QuorumServiceGrpc;
@@ -75,9 +76,7 @@ record RoleNemesis(Kind kind, boolean targetsLeader) implements Nemesis {
         Node victim = context.pick(candidates);
         long injectedNanos = System.nanoTime();
         Injection.Healer healer = startFault(context, victim);
-        JsonObject historyValue = new JsonObject();
-        historyValue.addProperty("node", victim.id());
-        historyValue.addProperty("at", injectedNanos);
+        JsonObject historyValue = JsonObjects.of("node", victim.id(), "at", injectedNanos);
         String targetDescription = victim.id();
         if (targetsLeader) {
             awaitOtherLeader(cluster, victim.id());

@@ -1,6 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
 import com.google.gson.JsonObject;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.os.Capability;
 import java.io.IOException;
 import java.util.List;
@@ -33,8 +34,7 @@ final class SilenceNemesis implements Nemesis {
     public Injection inject(FaultContext context) throws IOException {
         context.network().silenceConnections(includesMembers ? context.cluster().ids() : List.of());
         // The availability checker allows for the time in which the clients notice.
-        JsonObject historyValue = new JsonObject();
-        historyValue.addProperty("silenced", System.nanoTime());
+        JsonObject historyValue = JsonObjects.of("silenced", System.nanoTime());
         return new Injection(includesMembers ? "all connections" : "the clients' connections", historyValue, () -> {
             long dropped = context.network().endSilence() - droppedBefore;
             droppedBefore += dropped;

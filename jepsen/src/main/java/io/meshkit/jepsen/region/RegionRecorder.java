@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.workload.Documents;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
@@ -65,10 +66,7 @@ final class RegionRecorder {
                 request.setAfterSequence(entry.getOrigin().getAfter().getSequence());
             }
         } while (page.getEntriesCount() > 0);
-        JsonObject value = new JsonObject();
-        value.addProperty("records", page.getLostRecords());
-        value.add("entries", entries);
-        append("lost", region, value);
+        append("lost", region, JsonObjects.of("records", page.getLostRecords(), "entries", entries));
         return page.getLostRecords();
     }
 
@@ -87,9 +85,7 @@ final class RegionRecorder {
         for (ConfigDocument document : page.getConfigsList()) {
             state.add(document.getName().substring(Documents.PREFIX.length()), Documents.value(document));
         }
-        JsonObject value = new JsonObject();
-        value.addProperty("rev", page.getReadInfo().getRevision());
-        value.add("state", state);
+        JsonObject value = JsonObjects.of("rev", page.getReadInfo().getRevision(), "state", state);
         append(isFinal ? "last-records" : "records", region, value);
     }
 
@@ -108,8 +104,7 @@ final class RegionRecorder {
     }
 
     private static JsonObject toJson(AuditEntry entry) {
-        JsonObject json = new JsonObject();
-        json.addProperty("rev", entry.getRevision());
+        JsonObject json = JsonObjects.of("rev", entry.getRevision());
         if (entry.hasOrigin()) {
             // The region that wrote the change, and the replication positions before and after it.
             json.addProperty("origin", entry.getOrigin().getRegion());

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.workload.Documents;
 import io.meshkit.jepsen.workload.RecordMapping;
 import io.meshkit.v1.AuditEntry;
@@ -141,8 +142,7 @@ final class FinalStateReader {
 
     /** Adds an event to the history. A revision of 0 is omitted. */
     private void append(String eventName, JsonElement value, long revision) {
-        JsonObject details = new JsonObject();
-        details.addProperty("node", client.node());
+        JsonObject details = JsonObjects.of("node", client.node());
         if (revision > 0) {
             details.addProperty("rev", revision);
         }

@@ -13,6 +13,7 @@ import io.meshkit.jepsen.generator.Pacer;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.workload.Completion;
 import io.meshkit.jepsen.workload.Workload;
 import java.util.ArrayList;
@@ -98,8 +99,7 @@ final class LoadRunner implements AutoCloseable {
             try {
                 completion = workload.execute(op, node);
             } catch (RuntimeException e) {
-                JsonObject errorDetails = new JsonObject();
-                errorDetails.addProperty("error", Outcome.errorName(e));
+                JsonObject errorDetails = JsonObjects.of("error", Outcome.errorName(e));
                 // Back off only after retryable errors. The others do not mean that the node is unavailable.
                 shouldBackOff = !(e instanceof RegistryException registryError)
                         || registryError.code().retryable();

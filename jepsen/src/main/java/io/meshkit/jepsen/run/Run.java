@@ -10,6 +10,7 @@ import io.meshkit.jepsen.generator.Pacer;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.nemesis.FaultContext;
 import io.meshkit.jepsen.nemesis.FaultSchedule;
 import io.meshkit.jepsen.nemesis.Nemesis;
@@ -270,8 +271,7 @@ final class Run {
         try {
             read.run();
         } catch (RuntimeException e) {
-            JsonObject errorDetails = new JsonObject();
-            errorDetails.addProperty("error", String.valueOf(e.getMessage()));
+            JsonObject errorDetails = JsonObjects.of("error", String.valueOf(e.getMessage()));
             history.append("final", EventType.INFO, "unreadable", null, errorDetails);
         }
     }

@@ -11,6 +11,7 @@ import io.meshkit.client.WatchListener;
 import io.meshkit.jepsen.client.Outcome;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.workload.RecordMapping;
 import io.meshkit.v1.WatchChange;
 import io.meshkit.v1.WatchEvent;
@@ -85,10 +86,7 @@ final class WatchRecorder implements WatchListener {
                 changes.add(eventJson);
             }
         }
-        JsonObject value = new JsonObject();
-        value.addProperty("rev", revision);
-        value.add("changes", changes);
-        return value;
+        return JsonObjects.of("rev", revision, "changes", changes);
     }
 
     @Override
@@ -126,15 +124,11 @@ final class WatchRecorder implements WatchListener {
     }
 
     private void append(String eventName, String fieldName, long number) {
-        JsonObject value = new JsonObject();
-        value.addProperty(fieldName, number);
-        append(eventName, value);
+        append(eventName, JsonObjects.of(fieldName, number));
     }
 
     private void append(String eventName, JsonElement value) {
-        JsonObject details = new JsonObject();
-        details.addProperty("node", node);
-        history.append(watcherName, EventType.INFO, eventName, key, value, details);
+        history.append(watcherName, EventType.INFO, eventName, key, value, JsonObjects.of("node", node));
     }
 
     @Override

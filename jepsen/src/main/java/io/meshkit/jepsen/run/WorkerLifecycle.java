@@ -9,6 +9,7 @@ import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.workload.OwnedShards;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,8 +88,7 @@ final class WorkerLifecycle {
             return List.of();
         }
         // The final event gives the checker the shards and the time limit for each to be worked on again.
-        JsonObject endEvent = new JsonObject();
-        endEvent.addProperty("boundMs", UNOWNED_MAX.toMillis());
+        JsonObject endEvent = JsonObjects.of("boundMs", UNOWNED_MAX.toMillis());
         JsonArray shardIds = new JsonArray();
         shards.forEach(shardIds::add);
         endEvent.add("shards", shardIds);

@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +33,7 @@ public record Schedule(int nodes, List<Step> steps) {
     public String toJson() {
         StringBuilder json = new StringBuilder("{\"nodes\":" + nodes + ",\"steps\":[\n");
         for (int i = 0; i < steps.size(); i++) {
-            JsonObject step = new JsonObject();
-            step.addProperty(TYPE_FIELD, steps.get(i).getClass().getSimpleName());
+            JsonObject step = JsonObjects.of(TYPE_FIELD, steps.get(i).getClass().getSimpleName());
             GSON.toJsonTree(steps.get(i))
                     .getAsJsonObject()
                     .entrySet()

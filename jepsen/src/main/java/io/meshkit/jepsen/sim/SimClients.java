@@ -13,6 +13,7 @@ import io.meshkit.domain.Queries;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -222,8 +223,7 @@ final class SimClients {
                         new Mutation(
                                 "rbac-revoke", principal, JsonNull.INSTANCE, SimRequests.revoke(principal, id), id);
                     case USE -> {
-                        JsonObject details = new JsonObject();
-                        details.addProperty("principal", principal);
+                        JsonObject details = JsonObjects.of("principal", principal);
                         String key = "k" + principalNumber;
                         yield new Mutation(
                                 "write",
@@ -258,8 +258,7 @@ final class SimClients {
             Command revoke = SimRequests.revokeCertificate(name, id);
             mutate(client, node, new Mutation("rbac-revoke", name, JsonNull.INSTANCE, revoke, id));
         } else {
-            JsonObject details = new JsonObject();
-            details.addProperty("principal", name);
+            JsonObject details = JsonObjects.of("principal", name);
             String key = "k" + offsetFromLatest;
             Command write = SimRequests.writeByCertificate(name, key, value, id);
             mutate(client, node, new Mutation("write", key, new JsonPrimitive(value), write, id, details));
@@ -276,8 +275,7 @@ final class SimClients {
         if (client.busy || !node.isUp()) {
             return;
         }
-        JsonObject ttl = new JsonObject();
-        ttl.addProperty("ttlMs", LEASE_TTL_MS);
+        JsonObject ttl = JsonObjects.of("ttlMs", LEASE_TTL_MS);
         if (kind == Step.Leases.GRANT) {
             String peer = "e" + nextValue();
             String id = requestId(peer);
@@ -299,8 +297,7 @@ final class SimClients {
             if (keepAliveResult == SimLessor.KeepAliveResult.YES) {
                 client.end(EventType.OK, client.value, new JsonObject());
             } else {
-                JsonObject details = new JsonObject();
-                details.addProperty(
+                JsonObject details = JsonObjects.of(
                         "error", keepAliveResult == SimLessor.KeepAliveResult.GONE ? "LEASE_EXPIRED" : "NO_LEADER");
                 client.end(EventType.FAIL, client.value, details);
             }
@@ -350,9 +347,10 @@ final class SimClients {
         int requestNumber = client.begin(mutation.operationName, mutation.key, mutation.value, mutation);
         onResponse(client, requestNumber, node.propose(mutation.command, DEADLINE_MS), outcome -> {
             if (outcome.hasRejection()) {
-                JsonObject details = new JsonObject();
-                details.addProperty("error", outcome.getRejection().getCode());
-                client.end(EventType.FAIL, mutation.value, details);
+                client.end(
+                        EventType.FAIL,
+                        mutation.value,
+                        JsonObjects.of("error", outcome.getRejection().getCode()));
             } else {
                 onSuccess(client, mutation, outcome);
             }
@@ -374,8 +372,7 @@ final class SimClients {
     }
 
     private static void onFailure(Client client, RegistryException failure) {
-        JsonObject details = new JsonObject();
-        details.addProperty("error", failure.code().name());
+        JsonObject details = JsonObjects.of("error", failure.code().name());
         boolean hadNoEffect =
                 failure.detail().getApplied() == ErrorDetail.Applied.APPLIED_NO || client.pendingMutation == null;
         client.end(hadNoEffect ? EventType.FAIL : EventType.INFO, client.value, details);
@@ -418,8 +415,7 @@ final class SimClients {
     }
 
     private static void completeRead(Client client, StoreView view, String key) {
-        JsonObject details = new JsonObject();
-        details.addProperty("rev", StateMeta.revision(view));
+        JsonObject details = JsonObjects.of("rev", StateMeta.revision(view));
         JsonElement value = JsonNull.INSTANCE;
         QueryResult result =
                 Queries.execute(view, GetConfigRequest.newBuilder().setName(key).build());

@@ -14,6 +14,7 @@ import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.WriteBatch;
@@ -263,9 +264,7 @@ final class SimCluster {
     /** Records each node's audit log, state and hashes. */
     void recordFinalState() {
         for (SimNode node : nodes) {
-            JsonObject details = new JsonObject();
-            details.addProperty("node", "n" + node.id);
-            details.addProperty("rev", node.state.revision());
+            JsonObject details = JsonObjects.of("node", "n" + node.id, "rev", node.state.revision());
             JsonArray audit = new JsonArray();
             for (long revision = 1; revision <= node.state.revision(); revision++) {
                 AuditEntry entry = Journal.get(node.state.view(), revision);

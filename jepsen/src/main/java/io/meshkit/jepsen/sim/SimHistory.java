@@ -9,6 +9,7 @@ import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
@@ -64,9 +65,7 @@ final class SimHistory {
     }
 
     static JsonObject auditEntryToJson(AuditEntry entry) {
-        JsonObject row = new JsonObject();
-        row.addProperty("rev", entry.getRevision());
-        row.addProperty("request", entry.getRequestId());
+        JsonObject row = JsonObjects.of("rev", entry.getRevision(), "request", entry.getRequestId());
         JsonArray changes = new JsonArray();
         for (RecordChange change : entry.getChangesList()) {
             JsonObject changeJson = new JsonObject();
@@ -94,9 +93,6 @@ final class SimHistory {
     }
 
     static JsonObject ownerToJson(Shard shard) {
-        JsonObject owner = new JsonObject();
-        owner.addProperty("owner", shard.getOwnerNodeId());
-        owner.addProperty("epoch", shard.getOwnerEpoch());
-        return owner;
+        return JsonObjects.of("owner", shard.getOwnerNodeId(), "epoch", shard.getOwnerEpoch());
     }
 }

@@ -5,6 +5,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.v1.AuditEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,9 +116,7 @@ final class SimWatches {
     }
 
     private void recordEvent(Watch watch, String eventName, String fieldName, long revision) {
-        JsonObject value = new JsonObject();
-        value.addProperty(fieldName, revision);
-        JsonElement eventValue = revision < 0 ? JsonNull.INSTANCE : value;
+        JsonElement eventValue = revision < 0 ? JsonNull.INSTANCE : JsonObjects.of(fieldName, revision);
         history.add(watch.process, EventType.INFO, eventName, null, eventValue, new JsonObject());
     }
 }

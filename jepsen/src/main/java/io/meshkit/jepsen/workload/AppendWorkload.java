@@ -102,9 +102,7 @@ final class AppendWorkload implements Workload {
                 }
             }
         }
-        Op op = new Op("txn", null, microOps);
-        op.details().addProperty("idem", "append-" + ++requestCount);
-        return op;
+        return new Op("txn", null, microOps).with("idem", "append-" + ++requestCount);
     }
 
     private static JsonArray microOp(String function, int key, @Nullable Integer value) {
@@ -157,9 +155,7 @@ final class AppendWorkload implements Workload {
             }
             results.add(microOp);
         }
-        TransactRequest.Builder transaction = TransactRequest.newBuilder()
-                .setOptions(MutationOptions.newBuilder()
-                        .setRequestId(op.details().get("idem").getAsString()));
+        TransactRequest.Builder transaction = TransactRequest.newBuilder().setOptions(Registers.options(op));
         lists.forEach((key, list) -> transaction
                 .addOperationsBuilder()
                 .setPatchConfig(PatchConfigRequest.newBuilder()
@@ -200,9 +196,7 @@ final class AppendWorkload implements Workload {
         for (int key = 0; key < nextKey; key++) {
             JsonArray microOps = new JsonArray();
             microOps.add(microOp("r", key, null));
-            Op op = new Op("txn", null, microOps);
-            op.details().addProperty("idem", "append-" + ++requestCount);
-            reads.add(op);
+            reads.add(new Op("txn", null, microOps).with("idem", "append-" + ++requestCount));
         }
         return reads;
     }

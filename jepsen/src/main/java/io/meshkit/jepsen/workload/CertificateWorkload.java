@@ -16,10 +16,10 @@ import io.meshkit.v1.IssueJoinTokenResponse;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.RevokeCertificatesRequest;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,16 +125,13 @@ final class CertificateWorkload implements Workload {
         String name = List.copyOf(candidates).get(random.nextInt(candidates.size()));
         String key = "x" + random.nextInt(KEYS);
         Op op = random.nextInt(100) < READ_PERCENT
-                ? new Op("read", key, JsonNull.INSTANCE)
+                ? new Op("read", key)
                 : mutation("write", key, new JsonPrimitive(++requestCount));
-        op.details().addProperty("principal", name);
-        return op;
+        return op.with("principal", name);
     }
 
     private Op mutation(String operationName, String key, JsonElement value) {
-        Op op = new Op(operationName, key, value);
-        op.details().addProperty("idem", "certificate-" + ++requestCount);
-        return op;
+        return new Op(operationName, key, value).with("idem", "certificate-" + ++requestCount);
     }
 
     @Override
@@ -198,11 +195,7 @@ final class CertificateWorkload implements Workload {
 
     @Override
     public List<Op> finalReads() {
-        List<Op> reads = new ArrayList<>();
-        for (int i = 0; i < KEYS; i++) {
-            reads.add(new Op("read", "x" + i, JsonNull.INSTANCE));
-        }
-        return reads;
+        return IntStream.range(0, KEYS).mapToObj(i -> new Op("read", "x" + i)).toList();
     }
 
     /**

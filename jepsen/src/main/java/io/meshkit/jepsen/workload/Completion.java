@@ -3,6 +3,7 @@ package io.meshkit.jepsen.workload;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.v1.MutationResult;
 
 /**
@@ -34,9 +35,7 @@ public record Completion(EventType type, JsonElement value, JsonObject details) 
 
     /** Returns the completion of an operation that certainly had no effect. */
     static Completion failed(JsonElement value, String error) {
-        Completion completion = new Completion(EventType.FAIL, value);
-        completion.details().addProperty("error", error);
-        return completion;
+        return new Completion(EventType.FAIL, value, JsonObjects.of("error", error));
     }
 
     /** Adds a detail and returns this completion. */

@@ -1,6 +1,5 @@
 package io.meshkit.jepsen.workload;
 
-import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.generator.Op;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /**
  * The fault-test workload for idempotent retries. It repeats writes with the same request id, from other clients and at
@@ -49,10 +49,9 @@ final class IdemWorkload implements Workload {
         }
         String key = "i" + random.nextInt(keyCount);
         if (roll < REPEAT_PERCENT + READ_PERCENT) {
-            return new Op("read", key, JsonNull.INSTANCE);
+            return new Op("read", key);
         }
-        Op op = new Op("write", key, new JsonPrimitive(++requestCount));
-        op.details().addProperty("idem", "idem-" + requestCount);
+        Op op = new Op("write", key, new JsonPrimitive(++requestCount)).with("idem", "idem-" + requestCount);
         recentWrites.addLast(op);
         if (recentWrites.size() > RECENT_WRITES_MAX) {
             recentWrites.removeFirst();
@@ -68,11 +67,9 @@ final class IdemWorkload implements Workload {
 
     @Override
     public List<Op> finalReads() {
-        List<Op> reads = new ArrayList<>();
-        for (int i = 0; i < keyCount; i++) {
-            reads.add(new Op("read", "i" + i, JsonNull.INSTANCE));
-        }
-        return reads;
+        return IntStream.range(0, keyCount)
+                .mapToObj(i -> new Op("read", "i" + i))
+                .toList();
     }
 
     @Override

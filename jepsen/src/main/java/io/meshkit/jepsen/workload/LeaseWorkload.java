@@ -1,7 +1,6 @@
 package io.meshkit.jepsen.workload;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
@@ -93,17 +92,14 @@ final class LeaseWorkload implements Workload {
             GrantedLease lease = lease(key);
             Op op;
             if (roll < 18) {
-                op = new Op("lease-revoke", key, JsonNull.INSTANCE);
-                op.details().addProperty("idem", "lease-" + ++requestCount);
+                op = new Op("lease-revoke", key).with("idem", "lease-" + ++requestCount);
                 activeLeases.remove(key);
             } else if (roll < 60 && !lease.isNeverRenewed) {
-                op = new Op("lease-keepalive", key, JsonNull.INSTANCE);
-                op.details().addProperty("ttlMs", lease.ttlMs);
+                op = new Op("lease-keepalive", key).with("ttlMs", lease.ttlMs);
             } else {
-                op = new Op("lease-read", key, JsonNull.INSTANCE);
+                op = new Op("lease-read", key);
             }
-            op.details().addProperty("lease", lease.id);
-            return op;
+            return op.with("lease", lease.id);
         }
     }
 
@@ -119,9 +115,9 @@ final class LeaseWorkload implements Workload {
      * Creates a grant operation. Its key begins with {@code ep} for a peer's lease, and {@code es} for a leadership's.
      */
     private Op grant() {
-        Op op = new Op("lease-grant", (random.nextBoolean() ? "ep" : "es") + ++requestCount, JsonNull.INSTANCE);
-        op.details().addProperty("ttlMs", TTLS_MS[random.nextInt(TTLS_MS.length)]);
-        op.details().addProperty("idem", "lease-" + requestCount);
+        Op op = new Op("lease-grant", (random.nextBoolean() ? "ep" : "es") + ++requestCount)
+                .with("ttlMs", TTLS_MS[random.nextInt(TTLS_MS.length)])
+                .with("idem", "lease-" + requestCount);
         // A "neglected" lease is never renewed, so that it expires.
         op.details().addProperty("neglected", random.nextInt(100) < NEVER_RENEWED_PERCENT);
         return op;
@@ -255,11 +251,7 @@ final class LeaseWorkload implements Workload {
     public List<Op> finalReads() {
         synchronized (activeLeases) {
             List<Op> reads = new ArrayList<>();
-            activeLeases.forEach((key, lease) -> {
-                Op op = new Op("lease-read", key, JsonNull.INSTANCE);
-                op.details().addProperty("lease", lease.id);
-                reads.add(op);
-            });
+            activeLeases.forEach((key, lease) -> reads.add(new Op("lease-read", key).with("lease", lease.id)));
             return reads;
         }
     }

@@ -1,6 +1,5 @@
 package io.meshkit.jepsen.workload;
 
-import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
@@ -77,20 +76,19 @@ final class LockWorkload implements Workload {
         // A holder renews (35%), writes (45%) or releases (20%). A former holder writes with its stale token (30%).
         if (heldLock != null && heldLock.lease() != 0) {
             if (roll < 35) {
-                op = new Op("lock-renew", heldLock.scope(), JsonNull.INSTANCE);
-                op.details().addProperty("ttlMs", heldLock.ttlMs());
-                op.details().addProperty("lease", heldLock.lease());
+                op = new Op("lock-renew", heldLock.scope())
+                        .with("ttlMs", heldLock.ttlMs())
+                        .with("lease", heldLock.lease());
             } else if (roll < 80) {
                 op = write(heldLock);
             } else {
-                op = new Op("lock-release", heldLock.scope(), JsonNull.INSTANCE);
-                op.details().addProperty("lease", heldLock.lease());
+                op = new Op("lock-release", heldLock.scope()).with("lease", heldLock.lease());
             }
         } else if (heldLock != null && roll < 30) {
             op = write(heldLock);
         } else {
-            op = new Op("lock-acquire", "l" + random.nextInt(lockCount), JsonNull.INSTANCE);
-            op.details().addProperty("ttlMs", TTLS_MS[random.nextInt(TTLS_MS.length)]);
+            op = new Op("lock-acquire", "l" + random.nextInt(lockCount))
+                    .with("ttlMs", TTLS_MS[random.nextInt(TTLS_MS.length)]);
         }
         op.details().addProperty("holder", holder);
         if (!isReadOnly(op)) {
@@ -100,9 +98,7 @@ final class LockWorkload implements Workload {
     }
 
     private Op write(HeldLock heldLock) {
-        Op op = new Op("lock-write", heldLock.scope(), new JsonPrimitive(++counter));
-        op.details().addProperty("token", heldLock.token());
-        return op;
+        return new Op("lock-write", heldLock.scope(), new JsonPrimitive(++counter)).with("token", heldLock.token());
     }
 
     /** Renewals count as read-only: the checker relies only on acknowledged ones, and an extra one is harmless. */

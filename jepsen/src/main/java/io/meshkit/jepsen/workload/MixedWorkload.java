@@ -67,8 +67,7 @@ final class MixedWorkload implements Workload {
     }
 
     private static Op tag(Workload workload, Op op) {
-        op.details().addProperty(Event.WORKLOAD, workload.name());
-        return op;
+        return op.with(Event.WORKLOAD, workload.name());
     }
 
     private Workload workloadOf(Op op) {

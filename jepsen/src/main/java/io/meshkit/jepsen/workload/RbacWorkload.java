@@ -11,11 +11,11 @@ import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.IssueTokenResponse;
 import io.meshkit.v1.RevokeAccessRequest;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 /**
  * The fault-test workload for access control, which checks that revocations take effect. An administrator binds
@@ -71,12 +71,12 @@ final class RbacWorkload implements Workload {
         if (roll < GRANT_PERCENT) {
             op = new Op("rbac-grant", principal(principalIndex), new JsonPrimitive(ROLE));
         } else if (roll < GRANT_PERCENT + REVOKE_PERCENT) {
-            op = new Op("rbac-revoke", principal(principalIndex), JsonNull.INSTANCE);
+            op = new Op("rbac-revoke", principal(principalIndex));
         } else {
             boolean reads = roll < GRANT_PERCENT + REVOKE_PERCENT + READ_PERCENT;
             JsonElement value = reads ? JsonNull.INSTANCE : new JsonPrimitive(++requestCount);
-            op = new Op(reads ? "read" : "write", "b" + principalIndex, value);
-            op.details().addProperty("principal", principal(principalIndex));
+            op = new Op(reads ? "read" : "write", "b" + principalIndex, value)
+                    .with("principal", principal(principalIndex));
         }
         if (!isReadOnly(op)) {
             op.details().addProperty("idem", "rbac-" + ++requestCount);
@@ -136,13 +136,9 @@ final class RbacWorkload implements Workload {
 
     @Override
     public List<Op> finalReads() {
-        List<Op> reads = new ArrayList<>();
-        for (int i = 0; i < PRINCIPALS; i++) {
-            Op op = new Op("read", "b" + i, JsonNull.INSTANCE);
-            op.details().addProperty("principal", principal(i));
-            reads.add(op);
-        }
-        return reads;
+        return IntStream.range(0, PRINCIPALS)
+                .mapToObj(i -> new Op("read", "b" + i).with("principal", principal(i)))
+                .toList();
     }
 
     /** Requests the audit log at the end of the run. The checker needs it to resolve grants with an unknown outcome. */

@@ -4,8 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.generator.Op;
 import io.meshkit.jepsen.history.EventType;
@@ -68,11 +66,10 @@ final class RebalancePlanDriver {
                 ? (random.nextInt(4) == 0 ? READ : "plan-create")
                 : chooseAction(plan.getState(), random.nextInt(100));
         if (action.equals(READ)) {
-            return new Op(READ, null, JsonNull.INSTANCE);
+            return new Op(READ, null);
         }
-        Op op = plan == null ? create(action) : new Op(action, plan.getId(), JsonNull.INSTANCE);
-        op.details().addProperty("idem", "plan-" + ++requestCount);
-        return op;
+        Op op = plan == null ? create(action) : new Op(action, plan.getId());
+        return op.with("idem", "plan-" + ++requestCount);
     }
 
     /**
@@ -150,32 +147,27 @@ final class RebalancePlanDriver {
     }
 
     private Completion mutate(Op op, NodeClient client) {
-        MutationOptions options = MutationOptions.newBuilder()
-                .setRequestId(op.details().get("idem").getAsString())
-                .build();
+        MutationOptions options = Registers.options(op).build();
         String id = op.key() == null ? "" : op.key();
         RebalancePlanMutationResponse response = switch (op.f()) {
             case "plan-create" ->
-                call(client, RebalanceServiceGrpc.getCreateRebalancePlanMethod(), create(op.value(), options));
+                client.call(RebalanceServiceGrpc.getCreateRebalancePlanMethod(), create(op.value(), options));
             case "plan-approve" ->
-                call(
-                        client,
+                client.call(
                         RebalanceServiceGrpc.getApproveRebalancePlanMethod(),
                         ApproveRebalancePlanRequest.newBuilder()
                                 .setOptions(options)
                                 .setId(id)
                                 .build());
             case "plan-pause" ->
-                call(
-                        client,
+                client.call(
                         RebalanceServiceGrpc.getPauseRebalancePlanMethod(),
                         PauseRebalancePlanRequest.newBuilder()
                                 .setOptions(options)
                                 .setId(id)
                                 .build());
             case "plan-resume" ->
-                call(
-                        client,
+                client.call(
                         RebalanceServiceGrpc.getResumeRebalancePlanMethod(),
                         ResumeRebalancePlanRequest.newBuilder()
                                 .setOptions(options)
@@ -183,8 +175,7 @@ final class RebalancePlanDriver {
                                 .build());
             case "plan-cancel" -> cancel(client, id, options);
             case "plan-rollback" ->
-                call(
-                        client,
+                client.call(
                         RebalanceServiceGrpc.getRollbackRebalancePlanMethod(),
                         RollbackRebalancePlanRequest.newBuilder()
                                 .setOptions(options)
@@ -204,18 +195,12 @@ final class RebalancePlanDriver {
     }
 
     static RebalancePlanMutationResponse cancel(NodeClient client, String id, MutationOptions options) {
-        return call(
-                client,
+        return client.call(
                 RebalanceServiceGrpc.getCancelRebalancePlanMethod(),
                 CancelRebalancePlanRequest.newBuilder()
                         .setOptions(options)
                         .setId(id)
                         .build());
-    }
-
-    private static <Q extends Message> RebalancePlanMutationResponse call(
-            NodeClient client, MethodDescriptor<Q, RebalancePlanMutationResponse> method, Q request) {
-        return client.call(method, request);
     }
 
     private CreateRebalancePlanRequest create(JsonElement moves, MutationOptions options) {

@@ -2,13 +2,11 @@ package io.meshkit.jepsen.workload;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.generator.KeyChooser;
 import io.meshkit.jepsen.generator.Op;
 import io.meshkit.jepsen.history.EventType;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,7 +64,7 @@ final class RegisterWorkload implements Workload {
         String key = keys.next(thread, process);
         int roll = random.nextInt(100);
         if (roll < READ_PERCENT) {
-            return new Op("read", key, JsonNull.INSTANCE);
+            return new Op("read", key);
         }
         Op op;
         Long expectedValue = latestValues.get(key);
@@ -78,10 +76,9 @@ final class RegisterWorkload implements Workload {
             pair.add(++valueCounter);
             op = new Op("cas", key, pair);
         } else {
-            op = new Op("delete", key, JsonNull.INSTANCE);
+            op = new Op("delete", key);
         }
-        op.details().addProperty("idem", name + "-" + ++requestCount);
-        return op;
+        return op.with("idem", name + "-" + ++requestCount);
     }
 
     @Override
@@ -102,9 +99,7 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public List<Op> finalReads() {
-        List<Op> reads = new ArrayList<>();
-        keys.usedKeys().forEach(key -> reads.add(new Op("read", key, JsonNull.INSTANCE)));
-        return reads;
+        return keys.usedKeys().stream().map(key -> new Op("read", key)).toList();
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.meshkit.jepsen.workload;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.RegistryException;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.generator.Op;
 import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.GetShardRequest;
 import io.meshkit.v1.GetShardResponse;
@@ -95,9 +95,7 @@ final class ShardOwnershipWorkload implements Workload {
     public Op next(int thread, long process) {
         Op planOp = planDriver.next();
         List<String> shardIds = OwnedShards.SHARD_IDS;
-        return planOp == null
-                ? new Op("own-read", shardIds.get(random.nextInt(shardIds.size())), JsonNull.INSTANCE)
-                : planOp;
+        return planOp == null ? new Op("own-read", shardIds.get(random.nextInt(shardIds.size()))) : planOp;
     }
 
     @Override
@@ -122,8 +120,7 @@ final class ShardOwnershipWorkload implements Workload {
                         .setNamespace(OwnedShards.NAMESPACE)
                         .setShardId(shard)
                         .build());
-        JsonObject ownership = new JsonObject();
-        ownership.addProperty("owner", response.getShard().getOwnerNodeId());
+        JsonObject ownership = JsonObjects.of("owner", response.getShard().getOwnerNodeId());
         if (response.getShard().hasHolder()) {
             ownership.addProperty("holder", response.getShard().getHolder().getNodeId());
             ownership.addProperty("epoch", response.getShard().getHolder().getEpoch());
@@ -187,6 +184,6 @@ final class ShardOwnershipWorkload implements Workload {
 
     @Override
     public List<Op> finalReads() {
-        return List.of(new Op("plans-read", null, JsonNull.INSTANCE));
+        return List.of(new Op("plans-read", null));
     }
 }

@@ -1,12 +1,12 @@
 package io.meshkit.jepsen.workload;
 
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.generator.KeyChooser;
 import io.meshkit.jepsen.generator.Op;
 import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.GetShardRequest;
 import io.meshkit.v1.GetShardResponse;
@@ -21,7 +21,6 @@ import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.TransactionServiceGrpc;
 import io.meshkit.v1.UpsertShardRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
@@ -90,7 +89,7 @@ final class ShardWorkload implements Workload {
         String key = keys.next(thread, process);
         int roll = random.nextInt(100);
         if (roll < READ_PERCENT) {
-            return new Op("shard-read", key, JsonNull.INSTANCE);
+            return new Op("shard-read", key);
         }
         Op op;
         if (roll < READ_PERCENT + ASSIGN_PERCENT) {
@@ -98,11 +97,10 @@ final class ShardWorkload implements Workload {
         } else {
             long epoch = epochs.getOrDefault(key, 1L);
             boolean useStaleEpoch = epoch > 1 && random.nextInt(4) == 0;
-            op = new Op("shard-write", key, new JsonPrimitive(random.nextBoolean() ? "active" : "paused"));
-            op.details().addProperty("epoch", useStaleEpoch ? epoch - 1 : epoch);
+            op = new Op("shard-write", key, new JsonPrimitive(random.nextBoolean() ? "active" : "paused"))
+                    .with("epoch", useStaleEpoch ? epoch - 1 : epoch);
         }
-        op.details().addProperty("idem", "shard-" + ++requestCount);
-        return op;
+        return op.with("idem", "shard-" + ++requestCount);
     }
 
     @Override
@@ -122,9 +120,7 @@ final class ShardWorkload implements Workload {
                             .build());
             Shard shard = response.getShard();
             epochs.merge(key, shard.getOwnerEpoch(), Math::max);
-            JsonObject ownership = new JsonObject();
-            ownership.addProperty("owner", shard.getOwnerNodeId());
-            ownership.addProperty("epoch", shard.getOwnerEpoch());
+            JsonObject ownership = JsonObjects.of("owner", shard.getOwnerNodeId(), "epoch", shard.getOwnerEpoch());
             return new Completion(EventType.OK, ownership)
                     .withDetail("rev", response.getReadInfo().getRevision());
         }
@@ -164,8 +160,6 @@ final class ShardWorkload implements Workload {
 
     @Override
     public List<Op> finalReads() {
-        List<Op> reads = new ArrayList<>();
-        keys.usedKeys().forEach(key -> reads.add(new Op("shard-read", key, JsonNull.INSTANCE)));
-        return reads;
+        return keys.usedKeys().stream().map(key -> new Op("shard-read", key)).toList();
     }
 }

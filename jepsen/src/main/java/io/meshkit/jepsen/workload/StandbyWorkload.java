@@ -1,7 +1,6 @@
 package io.meshkit.jepsen.workload;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
 import com.google.protobuf.util.Durations;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.generator.Op;
@@ -87,11 +86,7 @@ public final class StandbyWorkload implements Workload {
 
     @Override
     public Op next(int thread, long process) {
-        return op(operationCount++ % 2 == 0 ? "clusters-keepalive" : "clusters-read");
-    }
-
-    private static Op op(String name) {
-        return new Op(name, null, JsonNull.INSTANCE);
+        return new Op(operationCount++ % 2 == 0 ? "clusters-keepalive" : "clusters-read", null);
     }
 
     /** Keep-alives count as read-only, because the checker does not depend on their effect. */
@@ -163,6 +158,6 @@ public final class StandbyWorkload implements Workload {
 
     @Override
     public List<Op> finalReads() {
-        return List.of(op("clusters-read"), op("clusters-audit"));
+        return List.of(new Op("clusters-read", null), new Op("clusters-audit", null));
     }
 }
