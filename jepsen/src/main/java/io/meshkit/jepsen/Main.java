@@ -36,26 +36,19 @@ public final class Main {
     }
 
     static int run(String[] args, PrintStream out) {
-        if (args.length > 0) {
-            String[] rest = Arrays.copyOfRange(args, 1, args.length);
-            switch (args[0]) {
-                case "run":
-                    return RunCommand.run(rest);
-                case "matrix":
-                    return MatrixCommand.run(rest);
-                case "check":
-                    return CheckCommand.run(rest, out);
-                case "sim":
-                    return SimCommand.sim(rest, out);
-                case "replay":
-                    return SimCommand.replay(rest, out);
-                case "shrink":
-                    return ShrinkCommand.run(rest, out);
-                default:
-                    break;
+        String command = args.length == 0 ? "" : args[0];
+        String[] rest = Arrays.stream(args).skip(1).toArray(String[]::new);
+        return switch (command) {
+            case "run" -> RunCommand.run(rest);
+            case "matrix" -> MatrixCommand.run(rest);
+            case "check" -> CheckCommand.run(rest, out);
+            case "sim" -> SimCommand.sim(rest, out);
+            case "replay" -> SimCommand.replay(rest, out);
+            case "shrink" -> ShrinkCommand.run(rest, out);
+            default -> {
+                out.println(USAGE);
+                yield rest.length == 0 && (command.equals("--help") || command.equals("-h")) ? 0 : 2;
             }
-        }
-        out.println(USAGE);
-        return args.length == 1 && (args[0].equals("--help") || args[0].equals("-h")) ? 0 : 2;
+        };
     }
 }

@@ -2,6 +2,7 @@ package io.meshkit.jepsen.checker;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.history.HistoryException;
 import org.jspecify.annotations.Nullable;
 
@@ -13,15 +14,11 @@ public final class JsonFields {
     private JsonFields() {}
 
     public static boolean isNumber(@Nullable JsonElement element) {
-        return element != null
-                && element.isJsonPrimitive()
-                && element.getAsJsonPrimitive().isNumber();
+        return element instanceof JsonPrimitive primitive && primitive.isNumber();
     }
 
     public static boolean isText(@Nullable JsonElement element) {
-        return element != null
-                && element.isJsonPrimitive()
-                && element.getAsJsonPrimitive().isString();
+        return element instanceof JsonPrimitive primitive && primitive.isString();
     }
 
     /** Returns the element as a long, or null if it is not a number. */

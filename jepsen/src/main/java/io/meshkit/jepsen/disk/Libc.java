@@ -19,16 +19,16 @@ final class Libc {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
     private static final ValueLayout POINTER = ValueLayout.ADDRESS;
 
-    private static final MethodHandle OPEN = bindVariadicFunction(2, "open", INT, POINTER, INT);
-    private static final MethodHandle CLOSE = bindFunction("close", INT, INT);
-    private static final MethodHandle READ = Linker.nativeLinker()
-            .downcallHandle(
-                    Linker.nativeLinker().defaultLookup().findOrThrow("read"),
-                    FunctionDescriptor.of(LONG, INT, POINTER, LONG),
-                    Linker.Option.captureCallState("errno"));
-    private static final MethodHandle WRITE = bindFunction("write", LONG, INT, POINTER, LONG);
-    private static final MethodHandle IOCTL = bindVariadicFunction(2, "ioctl", INT, INT, LONG, POINTER);
-    private static final MethodHandle MOUNT = bindFunction("mount", INT, POINTER, POINTER, POINTER, LONG, POINTER);
+    private static final MethodHandle OPEN =
+            bind("open", FunctionDescriptor.of(INT, POINTER, INT), Linker.Option.firstVariadicArg(2));
+    private static final MethodHandle CLOSE = bind("close", FunctionDescriptor.of(INT, INT));
+    private static final MethodHandle READ =
+            bind("read", FunctionDescriptor.of(LONG, INT, POINTER, LONG), Linker.Option.captureCallState("errno"));
+    private static final MethodHandle WRITE = bind("write", FunctionDescriptor.of(LONG, INT, POINTER, LONG));
+    private static final MethodHandle IOCTL =
+            bind("ioctl", FunctionDescriptor.of(INT, INT, LONG, POINTER), Linker.Option.firstVariadicArg(2));
+    private static final MethodHandle MOUNT =
+            bind("mount", FunctionDescriptor.of(INT, POINTER, POINTER, POINTER, LONG, POINTER));
 
     private static final VarHandle ERRNO =
             Linker.Option.captureStateLayout().varHandle(MemoryLayout.PathElement.groupElement("errno"));
@@ -38,20 +38,9 @@ final class Libc {
 
     private Libc() {}
 
-    private static MethodHandle bindFunction(String name, MemoryLayout result, MemoryLayout... arguments) {
-        return Linker.nativeLinker()
-                .downcallHandle(
-                        Linker.nativeLinker().defaultLookup().findOrThrow(name),
-                        FunctionDescriptor.of(result, arguments));
-    }
-
-    private static MethodHandle bindVariadicFunction(
-            int fixedArgumentCount, String name, MemoryLayout result, MemoryLayout... arguments) {
-        return Linker.nativeLinker()
-                .downcallHandle(
-                        Linker.nativeLinker().defaultLookup().findOrThrow(name),
-                        FunctionDescriptor.of(result, arguments),
-                        Linker.Option.firstVariadicArg(fixedArgumentCount));
+    private static MethodHandle bind(String name, FunctionDescriptor signature, Linker.Option... options) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature, options);
     }
 
     /** Returns the file descriptor. */

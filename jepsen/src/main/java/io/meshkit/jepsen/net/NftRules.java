@@ -87,12 +87,9 @@ final class NftRules {
 
     /** Returns a script that atomically replaces the isolated hosts. */
     static String isolate(Collection<String> names, Map<String, String> addresses) {
-        String flushCommand = "flush set " + TABLE + " " + ISOLATED_SET + "\n";
-        return names.isEmpty()
-                ? flushCommand
-                : flushCommand + "add element " + TABLE + " " + ISOLATED_SET + " { "
-                        + names.stream().map(name -> address(addresses, name)).collect(Collectors.joining(", "))
-                        + " }\n";
+        return replaceSet(
+                ISOLATED_SET,
+                names.stream().map(name -> address(addresses, name)).toList());
     }
 
     /** Returns a script that replaces the silent connections, each given by its client's address and port. */
@@ -114,15 +111,18 @@ final class NftRules {
     }
 
     private static String replaceLinkSet(String set, Collection<Link> links, Map<String, String> addresses) {
-        String flushCommand = "flush set " + TABLE + " " + set + "\n";
-        if (links.isEmpty()) {
-            return flushCommand;
-        }
-        return flushCommand + "add element " + TABLE + " " + set + " { "
-                + links.stream()
+        return replaceSet(
+                set,
+                links.stream()
                         .map(link -> address(addresses, link.from()) + " . " + address(addresses, link.to()))
-                        .collect(Collectors.joining(", "))
-                + " }\n";
+                        .toList());
+    }
+
+    private static String replaceSet(String set, List<String> elements) {
+        String flushCommand = "flush set " + TABLE + " " + set + "\n";
+        return elements.isEmpty()
+                ? flushCommand
+                : flushCommand + "add element " + TABLE + " " + set + " { " + String.join(", ", elements) + " }\n";
     }
 
     private static String address(Map<String, String> addresses, String node) {

@@ -18,10 +18,6 @@ public record Capabilities(Map<Capability, String> missing) {
         missing = sorted;
     }
 
-    public boolean has(Capability capability) {
-        return !missing.containsKey(capability);
-    }
-
     /** Returns the reason for the first missing capability among these, or null if all are available. */
     public @Nullable String firstMissingReason(Set<Capability> requiredCapabilities) {
         for (Capability capability : requiredCapabilities) {

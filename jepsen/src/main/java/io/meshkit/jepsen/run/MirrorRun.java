@@ -80,8 +80,7 @@ final class MirrorRun {
     RunResult run(FaultSelection faultSelection) throws IOException, InterruptedException {
         Path historyFile = Files.createDirectories(options.outputDirectory()).resolve(Report.HISTORY);
         try (Network network = Network.create(RegionPair.hosts(options.nodes()));
-                RegionPair regions = new RegionPair(
-                        options.outputDirectory().resolve(NodeLogCollector.CLUSTER_DIRECTORY), network)) {
+                RegionPair regions = new RegionPair(options.clusterDirectory(), network)) {
             try (HistoryWriter historyWriter = HistoryWriter.open(historyFile)) {
                 out.println("starting two regions of " + options.nodes() + " nodes");
                 regions.start();

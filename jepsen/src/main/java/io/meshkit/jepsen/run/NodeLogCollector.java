@@ -2,7 +2,6 @@ package io.meshkit.jepsen.run;
 
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
-import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,11 +21,6 @@ final class NodeLogCollector {
     static final String LOG_DIRECTORY = "logs";
 
     private NodeLogCollector() {}
-
-    /** Deletes the nodes' files. */
-    static void deleteClusterFiles(Path outputDirectory) throws IOException {
-        DurableFiles.deleteTree(outputDirectory.resolve(CLUSTER_DIRECTORY));
-    }
 
     /** Copies the logs of every node to {@code logs/<node>/}. */
     static void copyLogs(Cluster cluster, Path outputDirectory) throws IOException {

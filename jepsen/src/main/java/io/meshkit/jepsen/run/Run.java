@@ -101,13 +101,9 @@ final class Run {
         List<LeaderChange> leaders;
         History history;
         try (Network network = Network.create(Cluster.nodeIds(options.nodes()));
-                Cluster cluster = Cluster.create(
-                        options.outputDirectory().resolve(NodeLogCollector.CLUSTER_DIRECTORY),
-                        network,
-                        options.initialVersion());
+                Cluster cluster = Cluster.create(options.clusterDirectory(), network, options.initialVersion());
                 WorkerFleet fleet = createFleet(workload, network);
-                Applications applications = new Applications(
-                        options.outputDirectory().resolve(NodeLogCollector.LOG_DIRECTORY), options.applicationRate())) {
+                Applications applications = new Applications(options.logDirectory(), options.applicationRate())) {
             cluster.addNodeInitializer(node -> node.addSettings(workload.settings()));
             FaultContext faultContext = new FaultContext(cluster, network, faultRandom, fleet);
             start(cluster, faultContext);
@@ -131,9 +127,7 @@ final class Run {
                 workers.start();
                 // Start test applications that call the registry through the SDK. Their finish() checks that no call
                 // failed.
-                applications.start(
-                        options.outputDirectory().resolve(NodeLogCollector.CLUSTER_DIRECTORY),
-                        options.initialVersion());
+                applications.start(options.clusterDirectory(), options.initialVersion());
                 if (options.workloads().contains(Workloads.CLIENT)) {
                     busyApplications.start(cluster, historyWriter);
                 }
@@ -166,10 +160,7 @@ final class Run {
     private WorkerFleet createFleet(Workload workload, Network network) throws IOException, InterruptedException {
         return workload.ownedShards().isEmpty()
                 ? WorkerFleet.none()
-                : WorkerFleet.create(
-                        network,
-                        options.outputDirectory().resolve(NodeLogCollector.CLUSTER_DIRECTORY),
-                        options.outputDirectory().resolve(NodeLogCollector.LOG_DIRECTORY));
+                : WorkerFleet.create(network, options.clusterDirectory(), options.logDirectory());
     }
 
     /** Returns the factor by which the load may outlast the time limit, as it continues until all faults have run. */

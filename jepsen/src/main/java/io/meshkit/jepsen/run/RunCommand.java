@@ -8,6 +8,7 @@ import io.meshkit.jepsen.nemesis.Nemeses;
 import io.meshkit.jepsen.region.RegionFaults;
 import io.meshkit.jepsen.workload.Workloads;
 import io.meshkit.process.Sandbox;
+import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -380,7 +381,7 @@ public final class RunCommand implements Callable<Integer> {
         }
         if (exitCode == Verdict.VALID.exitCode()) {
             // Delete the nodes' keys and data. Mounts in the directory disappeared with the sandbox.
-            NodeLogCollector.deleteClusterFiles(options.outputDirectory());
+            DurableFiles.deleteTree(options.clusterDirectory());
         }
         return exitCode;
     }

@@ -86,4 +86,12 @@ record RunOptions(
     boolean isMultiRegion() {
         return workloads.contains(MirrorRun.WORKLOAD);
     }
+
+    Path clusterDirectory() {
+        return outputDirectory.resolve(NodeLogCollector.CLUSTER_DIRECTORY);
+    }
+
+    Path logDirectory() {
+        return outputDirectory.resolve(NodeLogCollector.LOG_DIRECTORY);
+    }
 }

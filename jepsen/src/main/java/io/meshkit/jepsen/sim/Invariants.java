@@ -7,7 +7,9 @@ import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.AuditEntry;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,20 +21,14 @@ import org.jspecify.annotations.Nullable;
  * violation throws {@link BrokenInvariant}.
  */
 final class Invariants {
-    private record Request(String actor, String id) implements Comparable<Request> {
-        @Override
-        public int compareTo(Request other) {
-            int byActor = actor.compareTo(other.actor);
-            return byActor != 0 ? byActor : id.compareTo(other.id);
-        }
-    }
+    private record Request(String actor, String id) {}
 
     /** The effect of a log entry on the first node that applied it. {@code chainAfter} is the journal's last hash. */
     private record Effect(long term, String writesDigest, long revisionAfter, byte[] chainAfter) {}
 
     private final TreeMap<Long, Integer> leaderByTerm = new TreeMap<>();
     private final TreeMap<Long, Effect> effectByIndex = new TreeMap<>();
-    private final TreeMap<Request, Long> revisionByRequest = new TreeMap<>();
+    private final Map<Request, Long> revisionByRequest = new HashMap<>();
     private final TreeMap<Long, String> requestIdByRevision = new TreeMap<>();
     final FailoverInvariants failovers = new FailoverInvariants();
     private long checkCount;

@@ -59,15 +59,8 @@ final class MixedWorkload implements Workload {
     public Op next(int thread, long process) {
         // Each thread begins with a different workload, so that they do not all run the same one at once.
         int operationCount = operationCounts.merge(thread, 1, Integer::sum);
-        return nextTagged(orderedWorkloads.get((thread + operationCount) % orderedWorkloads.size()), thread, process);
-    }
-
-    private static Op nextTagged(Workload workload, int thread, long process) {
-        return tag(workload, workload.next(thread, process));
-    }
-
-    private static Op tag(Workload workload, Op op) {
-        return op.with(Event.WORKLOAD, workload.name());
+        Workload workload = orderedWorkloads.get((thread + operationCount) % orderedWorkloads.size());
+        return workload.next(thread, process).with(Event.WORKLOAD, workload.name());
     }
 
     private Workload workloadOf(Op op) {
@@ -92,7 +85,7 @@ final class MixedWorkload implements Workload {
     public List<Op> finalReads() {
         List<Op> reads = new ArrayList<>();
         for (Workload workload : orderedWorkloads) {
-            workload.finalReads().forEach(op -> reads.add(tag(workload, op)));
+            workload.finalReads().forEach(op -> reads.add(op.with(Event.WORKLOAD, workload.name())));
         }
         return reads;
     }

@@ -15,8 +15,8 @@ class CapabilityProbeTest {
                 TMPFS ok
                 """);
 
-        assertThat(found.has(Capability.NAMESPACES)).isTrue();
-        assertThat(found.has(Capability.VETH)).isTrue();
+        assertThat(found.missing()).doesNotContainKey(Capability.NAMESPACES);
+        assertThat(found.missing()).doesNotContainKey(Capability.VETH);
         assertThat(found.firstMissingReason(Set.of(Capability.VETH, Capability.TMPFS)))
                 .isNull();
         assertThat(found.firstMissingReason(Set.of(Capability.NFTABLES))).isEqualTo("nft: nft: not found.");
