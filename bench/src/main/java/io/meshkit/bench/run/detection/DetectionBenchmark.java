@@ -22,8 +22,10 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * <p>Each sample has two instances. One has an agent of its own, and gets the faults of hosts. The other shares its
  * agent, and gets the remaining faults. One more instance stays healthy, so that the caller has an alternative.
+ *
+ * @param timeout the benchmark fails if the instances' start, or the detection of a fault, takes longer
  */
-public final class DetectionBenchmark {
+public record DetectionBenchmark(String system, Discovery discovery, Duration timeout, Progress progress) {
     /** The death of more hosts at once would engage the registry's mass-expiry guard. */
     public static final int SAMPLES_MAX = 10;
 
@@ -38,19 +40,6 @@ public final class DetectionBenchmark {
     }
 
     private record Measurement(Fault fault, double seconds) {}
-
-    private final String system;
-    private final Discovery discovery;
-    private final Duration timeout;
-    private final Progress progress;
-
-    /** Creates a benchmark that fails if the instances' start, or the detection of a fault, exceeds the timeout. */
-    public DetectionBenchmark(String system, Discovery discovery, Duration timeout, Progress progress) {
-        this.system = system;
-        this.discovery = discovery;
-        this.timeout = timeout;
-        this.progress = progress;
-    }
 
     /**
      * Starts the system and measures. Kills the instances and agents before it returns, and if this JVM exits.

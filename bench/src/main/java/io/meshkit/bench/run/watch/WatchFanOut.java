@@ -28,31 +28,20 @@ import org.HdrHistogram.Histogram;
  * Measures watch fan-out: it opens many watches on one node, changes shard records at a fixed rate, and records the
  * delivery latency. Optional stalled watchers, which stop reading, show whether slow consumers delay the others.
  * Afterwards, every watcher's revisions are verified against the journal, the registry's log of all committed changes.
+ *
+ * @param client used to write the changes and read the journal
+ * @param datasets one for each namespace; watchers are assigned to them round-robin
+ * @param node the node to watch
  */
-public final class WatchFanOut {
+public record WatchFanOut(MeshKitClient client, CallSettings settings, List<Dataset> datasets, TargetNode node) {
     /** Well below the server's limit on streams per connection. */
     private static final int STREAMS_PER_CHANNEL = 100;
 
     private static final long WAIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(300);
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
-    private final MeshKitClient client;
-    private final CallSettings settings;
-    private final List<Dataset> datasets;
-    private final TargetNode node;
-
-    /**
-     * Prepares measurements against one node.
-     *
-     * @param client used to write the changes and read the journal
-     * @param datasets one for each namespace; watchers are assigned to them round-robin
-     * @param node the node to watch
-     */
-    public WatchFanOut(MeshKitClient client, CallSettings settings, List<Dataset> datasets, TargetNode node) {
-        this.client = client;
-        this.settings = settings;
-        this.datasets = List.copyOf(datasets);
-        this.node = node;
+    public WatchFanOut {
+        datasets = List.copyOf(datasets);
     }
 
     /**
