@@ -73,7 +73,7 @@ public final class DetectionCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         OptionValues options = new OptionValues(spec);
-        List<Fault> selection = options.parseAll("--faults", faults, Fault::fromLabel);
+        List<Fault> selection = options.choices("--faults", faults, Fault.values());
         if (selection.isEmpty()) {
             throw options.invalidOption("--faults", "specify at least one fault");
         }

@@ -14,6 +14,7 @@ import io.meshkit.bench.run.quorum.RunningQuorum;
 import io.meshkit.bench.run.quorum.TargetNode;
 import io.meshkit.bench.run.watch.WatchFanOut;
 import io.meshkit.bench.systems.Dataset;
+import io.meshkit.bench.systems.Labeled;
 import io.meshkit.bench.systems.MeshKitDriver;
 import io.meshkit.bench.systems.Workload;
 import io.meshkit.client.CallSettings;
@@ -175,7 +176,7 @@ public final class GrowthCommand implements Callable<Integer> {
     private GrowthPlan buildPlan(OptionValues options) {
         List<Workload> selectedWorkloads = new ArrayList<>();
         for (String label : workloads) {
-            Workload workload = options.parse("--work", label, Workload::fromLabel);
+            Workload workload = options.parse("--work", label, text -> Labeled.parse(Workload.values(), text));
             // LOOP workloads repeat one operation with a fixed number of calls in flight.
             if (workload.kind() != Workload.Kind.LOOP) {
                 throw options.invalidOption(

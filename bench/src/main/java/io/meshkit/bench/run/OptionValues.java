@@ -3,6 +3,7 @@ package io.meshkit.bench.run;
 import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.run.quorum.RunningQuorum;
 import io.meshkit.bench.run.quorum.TargetNode;
+import io.meshkit.bench.systems.Labeled;
 import io.meshkit.client.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -68,6 +69,11 @@ final class OptionValues {
 
     <T> List<T> parseAll(String option, List<String> texts, Function<String, T> parser) {
         return texts.stream().map(text -> parse(option, text, parser)).toList();
+    }
+
+    /** Returns the constants with these labels. */
+    <T extends Labeled> List<T> choices(String option, List<String> labels, T[] constants) {
+        return parseAll(option, labels, label -> Labeled.parse(constants, label));
     }
 
     Duration duration(String option, String text) {

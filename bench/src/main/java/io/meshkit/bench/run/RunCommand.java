@@ -18,6 +18,7 @@ import io.meshkit.bench.run.sidebyside.Via;
 import io.meshkit.bench.systems.ClientTransport;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
+import io.meshkit.bench.systems.Labeled;
 import io.meshkit.bench.systems.MeshKitDriver;
 import io.meshkit.bench.systems.SystemKind;
 import io.meshkit.bench.systems.ValueKind;
@@ -242,7 +243,7 @@ public final class RunCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         OptionValues options = measurement.values();
         BenchmarkPlan plan = buildPlan(options);
-        ValueKind valueKind = options.parse("--values", values, ValueKind::fromLabel);
+        ValueKind valueKind = options.parse("--values", values, text -> Labeled.parse(ValueKind.values(), text));
         Dataset dataset = Dataset.of(RoundOptions.NAMESPACE, plan.keys(), plan.valueBytes(), valueKind);
         Conditions conditions = conditionOptions.parse(options);
         if (systems.isEmpty() && (!conditions.isNone() || options.wasSpecified("--via"))) {
@@ -276,11 +277,11 @@ public final class RunCommand implements Callable<Integer> {
     }
 
     private SideBySide createComparison(BenchmarkPlan plan, Dataset dataset, OptionValues options) {
-        List<SystemKind> selection = options.parseAll("--systems", systems, SystemKind::fromLabel);
+        List<SystemKind> selection = options.choices("--systems", systems, SystemKind.values());
         if (selection.contains(SystemKind.CONSUL) && plan.needsKeys()) {
             throw options.invalidOption("--systems", "consul is measured only with --work fleet");
         }
-        List<Via> routes = options.parseAll("--via", via, Via::fromLabel);
+        List<Via> routes = options.choices("--via", via, Via.values());
         if (routes.isEmpty() || Set.copyOf(routes).size() < routes.size()) {
             throw options.invalidOption("--via", "specify one or more of default, leader and follower, each once");
         }
@@ -329,7 +330,7 @@ public final class RunCommand implements Callable<Integer> {
     }
 
     private BenchmarkPlan buildPlan(OptionValues options) {
-        List<Workload> selection = options.parseAll("--work", workloads, Workload::fromLabel);
+        List<Workload> selection = options.choices("--work", workloads, Workload.values());
         if (systems.isEmpty()) {
             selection.stream()
                     .filter(workload -> workload.kind().restartsNodes())

@@ -90,7 +90,7 @@ public final class TransportsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         OptionValues options = measurement.values();
-        List<TransportVariant> variants = options.parseAll("--transports", transports, TransportVariant::fromLabel);
+        List<TransportVariant> variants = options.choices("--transports", transports, TransportVariant.values());
         outstanding.forEach(callsInFlight -> options.requireRange("--outstanding", callsInFlight, OUTSTANDING_MAX));
         options.requireRange("--rounds", roundOptions.rounds, 1_000);
         options.requireRange("--value-bytes", measurement.valueBytes, Dataset.VALUE_BYTES_MAX);

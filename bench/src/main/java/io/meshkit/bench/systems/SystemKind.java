@@ -6,74 +6,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The systems that {@code bench run --systems} can compare. Each constant sets up a local three-node cluster of its
  * system.
  */
-public enum SystemKind {
-    MESHKIT("meshkit") {
-        @Override
-        public SystemUnderTest setUp(Path directory, int basePort) throws IOException, InterruptedException {
-            return MeshKitQuorum.create(directory, basePort, this);
-        }
-    },
-    MESHKIT_NO_LINKS("meshkit-no-links") {
-        @Override
-        public SystemUnderTest setUp(Path directory, int basePort) throws IOException, InterruptedException {
-            return MeshKitQuorum.create(directory, basePort, this);
-        }
-    },
-    MESHKIT_NATIVE("meshkit-native") {
-        @Override
-        public SystemUnderTest setUp(Path directory, int basePort) throws IOException, InterruptedException {
-            if (!Files.isExecutable(Path.of(System.getProperty("omnirelay.home", ""), "native/omnirelay"))) {
-                throw new NotInstalledException("there is no native binary", "mvn -Pnative -DskipTests package");
-            }
-            return MeshKitQuorum.create(directory, basePort, this);
-        }
-    },
-    ETCD("etcd") {
-        @Override
-        public SystemUnderTest setUp(Path directory, int basePort) throws IOException {
-            return EtcdCluster.create(findEtcdBinary(), directory, basePort, null);
-        }
-    },
-    ETCD_TLS("etcd-tls") {
-        @Override
-        public SystemUnderTest setUp(Path directory, int basePort) throws IOException {
-            return EtcdCluster.create(findEtcdBinary(), directory, basePort, new EtcdSecurity());
-        }
-    },
-    ZOOKEEPER("zookeeper") {
-        @Override
-        public SystemUnderTest setUp(Path directory, int basePort) throws IOException {
-            if (!Files.isReadable(DEBIAN_JAR)) {
-                throw new NotInstalledException("ZooKeeper is not installed", "apt install zookeeper");
-            }
-            return ZooKeeperEnsemble.create(DEBIAN_JAR, directory, basePort);
-        }
-    },
-    CONSUL("consul") {
-        @Override
-        public SystemUnderTest setUp(Path directory, int basePort) throws IOException {
-            return ConsulCluster.create(directory, basePort);
-        }
-    };
+public enum SystemKind implements Labeled {
+    MESHKIT,
+    MESHKIT_NO_LINKS,
+    MESHKIT_NATIVE,
+    ETCD,
+    ETCD_TLS,
+    ZOOKEEPER,
+    CONSUL;
 
     /** The location of Debian's ZooKeeper JAR, whose manifest lists its dependencies. */
     private static final Path DEBIAN_JAR = Path.of("/usr/share/java/zookeeper.jar");
-
-    private final String label;
-
-    SystemKind(String label) {
-        this.label = label;
-    }
-
-    public String label() {
-        return label;
-    }
 
     public boolean isRegistry() {
         return this == MESHKIT || this == MESHKIT_NO_LINKS || this == MESHKIT_NATIVE;
@@ -86,21 +34,25 @@ public enum SystemKind {
      * @param basePort the first of at most 40 ports to use
      * @throws NotInstalledException if the system is not installed
      */
-    public abstract SystemUnderTest setUp(Path directory, int basePort) throws IOException, InterruptedException;
-
-    /**
-     * Returns the system with this label.
-     *
-     * @throws IllegalArgumentException if the label is unknown
-     */
-    public static SystemKind fromLabel(String label) {
-        for (SystemKind kind : values()) {
-            if (kind.label.equals(label)) {
-                return kind;
+    public SystemUnderTest setUp(Path directory, int basePort) throws IOException, InterruptedException {
+        return switch (this) {
+            case MESHKIT, MESHKIT_NO_LINKS -> MeshKitQuorum.create(directory, basePort, this);
+            case MESHKIT_NATIVE -> {
+                if (!Files.isExecutable(Path.of(System.getProperty("omnirelay.home", ""), "native/omnirelay"))) {
+                    throw new NotInstalledException("there is no native binary", "mvn -Pnative -DskipTests package");
+                }
+                yield MeshKitQuorum.create(directory, basePort, this);
             }
-        }
-        throw new IllegalArgumentException("'" + label + "' is not one of "
-                + Arrays.stream(values()).map(SystemKind::label).collect(Collectors.joining(", ")));
+            case ETCD -> EtcdCluster.create(findEtcdBinary(), directory, basePort, null);
+            case ETCD_TLS -> EtcdCluster.create(findEtcdBinary(), directory, basePort, new EtcdSecurity());
+            case ZOOKEEPER -> {
+                if (!Files.isReadable(DEBIAN_JAR)) {
+                    throw new NotInstalledException("ZooKeeper is not installed", "apt install zookeeper");
+                }
+                yield ZooKeeperEnsemble.create(DEBIAN_JAR, directory, basePort);
+            }
+            case CONSUL -> ConsulCluster.create(directory, basePort);
+        };
     }
 
     private static Path findEtcdBinary() throws NotInstalledException {

@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The contents of a benchmark's values, which decide how much a system can gain from compression. */
-public enum ValueKind {
+public enum ValueKind implements Labeled {
     /** Random lower-case letters. */
     RANDOM,
     /** JSON that describes service instances, with the same field names but varied hosts, ids and numbers. */
@@ -24,22 +24,6 @@ public enum ValueKind {
     private static final List<String> COMPONENTS = List.of("api", "worker", "cache", "gateway", "indexer");
     private static final List<String> ZONES =
             List.of("eu-west-1a", "eu-west-1b", "eu-north-1a", "us-east-2a", "us-east-2c", "ap-south-1b");
-
-    public String label() {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
-    /**
-     * Returns the kind with this label.
-     *
-     * @throws IllegalArgumentException if the label is unknown
-     */
-    public static ValueKind fromLabel(String label) {
-        return Stream.of(values())
-                .filter(kind -> kind.label().equals(label))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + label + "' is not one of random, text"));
-    }
 
     /** Returns ASCII strings of exactly this length, which are the same in every run. */
     List<String> pool(int valueBytes) {

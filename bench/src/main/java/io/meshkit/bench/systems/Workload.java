@@ -1,32 +1,29 @@
 package io.meshkit.bench.systems;
 
-import java.util.Arrays;
-import java.util.stream.Collectors;
-
 /** The workloads that {@code bench run} can measure, with their names on the command line. */
-public enum Workload {
+public enum Workload implements Labeled {
     /** Overwrites an existing key with a new value. */
-    PUT("put", Kind.LOOP),
+    PUT(Kind.LOOP),
     /** Reads one key with the strongest consistency that the system offers. */
-    READ_LINEARIZABLE("read-linearizable", Kind.LOOP),
+    READ_LINEARIZABLE(Kind.LOOP),
     /** Reads one key from the local state of the node that is called. */
-    READ_LOCAL("read-local", Kind.LOOP),
+    READ_LOCAL(Kind.LOOP),
     /** Lists 1,000 records in two pages, linearizably. */
-    LIST("list", Kind.LOOP),
+    LIST(Kind.LOOP),
     /** Four linearizable reads for each put. */
-    MIXED("mixed", Kind.LOOP),
+    MIXED(Kind.LOOP),
     /** Renews one lease in each call. */
-    KEEP_ALIVE("keep-alive", Kind.LEASES),
+    KEEP_ALIVE(Kind.LEASES),
     /** Writes while many watches cover all keys, and measures the deliveries. */
-    WATCH("watch", Kind.WATCH),
+    WATCH(Kind.WATCH),
     /** Times the interval from killing the leader until the next acknowledged put. */
-    FAILOVER("failover", Kind.TIME),
+    FAILOVER(Kind.TIME),
     /** Times the interval from restarting all nodes until the first acknowledged put. */
-    START("start", Kind.TIME),
+    START(Kind.TIME),
     /** Sends single puts at a low, fixed rate, beginning right after all nodes start. */
-    TRICKLE("trickle", Kind.TRICKLE),
+    TRICKLE(Kind.TRICKLE),
     /** Starts many simulated application instances at once, each with a connection, a lease and a watch. */
-    FLEET("fleet", Kind.FLEET);
+    FLEET(Kind.FLEET);
 
     /** How a workload is measured. */
     public enum Kind {
@@ -49,34 +46,13 @@ public enum Workload {
         }
     }
 
-    private final String label;
     private final Kind kind;
 
-    Workload(String label, Kind kind) {
-        this.label = label;
+    Workload(Kind kind) {
         this.kind = kind;
-    }
-
-    public String label() {
-        return label;
     }
 
     public Kind kind() {
         return kind;
-    }
-
-    /**
-     * Returns the workload with this label.
-     *
-     * @throws IllegalArgumentException if the label is unknown
-     */
-    public static Workload fromLabel(String label) {
-        for (Workload workload : values()) {
-            if (workload.label.equals(label)) {
-                return workload;
-            }
-        }
-        throw new IllegalArgumentException("'" + label + "' is not one of "
-                + Arrays.stream(values()).map(Workload::label).collect(Collectors.joining(", ")));
     }
 }

@@ -1,14 +1,12 @@
 package io.meshkit.bench.run.detection;
 
+import io.meshkit.bench.systems.Labeled;
 import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.Locale;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The ways in which an instance of a service dies, in the order of injection: a kill cannot be undone. */
-public enum Fault {
+public enum Fault implements Labeled {
     /** The service answers its health check with the status 503. */
     FAILING,
     /** The service gets SIGSTOP, so connections to it open but get no response. */
@@ -19,23 +17,6 @@ public enum Fault {
     HOST_FROZEN,
     /** The service and its agent get SIGKILL. */
     HOST_KILLED;
-
-    public String label() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    /**
-     * Returns the fault with this label.
-     *
-     * @throws IllegalArgumentException if the label is unknown
-     */
-    public static Fault fromLabel(String label) {
-        return Stream.of(values())
-                .filter(fault -> fault.label().equals(label))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + label + "' is not one of "
-                        + Stream.of(values()).map(Fault::label).collect(Collectors.joining(", "))));
-    }
 
     boolean affectsAgent() {
         return this == HOST_KILLED || this == HOST_FROZEN;

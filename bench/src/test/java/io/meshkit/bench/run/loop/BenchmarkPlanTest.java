@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.bench.systems.Dataset;
+import io.meshkit.bench.systems.Labeled;
 import io.meshkit.bench.systems.Workload;
 import io.meshkit.v1.Shard;
 import java.time.Duration;
@@ -36,9 +37,9 @@ class BenchmarkPlanTest {
     @Test
     void work_everyLabelNamesItsWork() {
         for (Workload work : Workload.values()) {
-            assertThat(Workload.fromLabel(work.label())).isEqualTo(work);
+            assertThat(Labeled.parse(Workload.values(), work.label())).isEqualTo(work);
         }
-        assertThatThrownBy(() -> Workload.fromLabel("puts"))
+        assertThatThrownBy(() -> Labeled.parse(Workload.values(), "puts"))
                 .hasMessageContaining("'puts' is not one of put, read-linearizable");
     }
 

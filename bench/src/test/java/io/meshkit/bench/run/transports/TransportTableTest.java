@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.meshkit.bench.systems.Labeled;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class TransportTableTest {
 
     @Test
     void way_unknown_namesTheKnown() {
-        assertThat(TransportVariant.fromLabel("rest-h3")).isEqualTo(TransportVariant.REST_H3);
-        assertThatThrownBy(() -> TransportVariant.fromLabel("h3")).hasMessageContaining("grpc-h2-https");
+        assertThat(Labeled.parse(TransportVariant.values(), "rest-h3")).isEqualTo(TransportVariant.REST_H3);
+        assertThatThrownBy(() -> Labeled.parse(TransportVariant.values(), "h3")).hasMessageContaining("grpc-h2-https");
     }
 }
