@@ -82,7 +82,7 @@ public final class MicroCommand implements Callable<Integer> {
         try {
             new Runner(options.build()).run();
         } catch (NoBenchmarksException e) {
-            throw invalidRequest(
+            throw RegistryException.invalid(
                     "--only: no benchmark matches '" + benchmarkRegex + "'", "Omit --only to run all benchmarks.");
         } catch (RunnerException e) {
             throw RegistryException.of(
@@ -93,11 +93,8 @@ public final class MicroCommand implements Callable<Integer> {
 
     private static void requirePositive(String option, int value) {
         if (value < 1) {
-            throw invalidRequest(option + ": " + value + " is out of range", "Specify a number of at least 1.");
+            throw RegistryException.invalid(
+                    option + ": " + value + " is out of range", "Specify a number of at least 1.");
         }
-    }
-
-    private static RegistryException invalidRequest(String message, String hint) {
-        return RegistryException.invalid(message, hint);
     }
 }

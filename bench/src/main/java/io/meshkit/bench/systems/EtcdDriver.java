@@ -157,7 +157,7 @@ final class EtcdDriver implements LeaseDriver {
         return bytes(PREFIX + dataset.shardId(key));
     }
 
-    private static ByteSequence bytes(String text) {
+    static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 

@@ -1,7 +1,8 @@
 package io.meshkit.bench.systems;
 
+import static io.meshkit.bench.systems.EtcdDriver.bytes;
+
 import io.etcd.jetcd.Auth;
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.auth.Permission;
@@ -12,7 +13,6 @@ import io.omnirelay.pki.Credential;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.tls.TlsContexts;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,9 +96,5 @@ final class EtcdSecurity {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while enabling authentication in etcd", e);
         }
-    }
-
-    private static ByteSequence bytes(String text) {
-        return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.bench.run.loop;
 
+import io.meshkit.bench.systems.AsyncOperation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,7 @@ public final class BulkOperations {
             Predicate<Throwable> isIgnorable,
             IntConsumer progress)
             throws InterruptedException {
+        AsyncOperation numberedOperation = number -> operation.apply((int) number);
         Deque<CompletableFuture<Boolean>> pendingOperations = new ArrayDeque<>();
         AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
         for (int number = 0; number < count && firstFailure.get() == null; number++) {
@@ -46,7 +48,7 @@ public final class BulkOperations {
                 }
             }
             progress.accept(number);
-            pendingOperations.add(start(operation, number).handle((retries, failure) -> {
+            pendingOperations.add(numberedOperation.tryStart(number).handle((retries, failure) -> {
                 if (failure != null && !isIgnorable.test(failure)) {
                     firstFailure.compareAndSet(null, failure);
                 }
@@ -61,14 +63,6 @@ public final class BulkOperations {
             throw runtimeException;
         } else if (failure != null) {
             throw new IllegalStateException(failure);
-        }
-    }
-
-    private static CompletableFuture<Integer> start(IntFunction<CompletableFuture<Integer>> operation, int number) {
-        try {
-            return operation.apply(number);
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
         }
     }
 

@@ -51,11 +51,7 @@ public final class ProcFiles {
 
     /** Returns a field of {@code /proc/<pid>/status}, such as {@code VmRSS}, in bytes, or 0 if it is missing. */
     public long sizeBytes(long pid, String name) {
-        try {
-            return sizeBytes(read(Long.toString(pid), "status"), name);
-        } catch (IOException e) {
-            return 0;
-        }
+        return sizeBytes(readOrEmpty(Long.toString(pid), "status"), name);
     }
 
     /** Returns a process's counters, with zeros for those that the kernel does not report. */

@@ -1,11 +1,11 @@
 package io.meshkit.bench.run.sidebyside;
 
+import io.meshkit.bench.systems.AsyncOperation;
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Stamps;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Measures how soon a system serves requests after a start or a failover, by sending a new request every 10 ms until
@@ -25,23 +25,22 @@ final class AvailabilityProbe {
     static long nanosUntilPut(Driver driver, Stamps stamps, long fromNanos, int timeoutSeconds)
             throws InterruptedException {
         // Each stamp is a unique number, so that every put changes the value.
-        return nanosUntilSuccess(() -> driver.put(PROBE_KEY, stamps.next()), fromNanos, timeoutSeconds);
+        return nanosUntilSuccess(sequence -> driver.put(PROBE_KEY, stamps.next()), fromNanos, timeoutSeconds);
     }
 
     /** Like {@link #nanosUntilPut}, but for a local read, which needs no other node. */
     static long nanosUntilLocalRead(Driver driver, long fromNanos, int timeoutSeconds) throws InterruptedException {
-        return nanosUntilSuccess(() -> driver.readLocal(0), fromNanos, timeoutSeconds);
+        return nanosUntilSuccess(sequence -> driver.readLocal(0), fromNanos, timeoutSeconds);
     }
 
-    private static long nanosUntilSuccess(
-            Supplier<CompletableFuture<Integer>> attempt, long fromNanos, int timeoutSeconds)
+    private static long nanosUntilSuccess(AsyncOperation attempt, long fromNanos, int timeoutSeconds)
             throws InterruptedException {
         CompletableFuture<Long> firstSuccessNanos = new CompletableFuture<>();
         Semaphore slots = new Semaphore(OUTSTANDING_MAX);
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         while (!firstSuccessNanos.isDone() && System.nanoTime() - deadlineNanos < 0) {
             if (slots.tryAcquire()) {
-                var unused = start(attempt).whenComplete((retries, failure) -> {
+                var unused = attempt.tryStart(0).whenComplete((retries, failure) -> {
                     slots.release();
                     if (failure == null) {
                         firstSuccessNanos.complete(System.nanoTime() - fromNanos);
@@ -51,13 +50,5 @@ final class AvailabilityProbe {
             Thread.sleep(PROBE_INTERVAL_MS);
         }
         return firstSuccessNanos.getNow(-1L);
-    }
-
-    private static CompletableFuture<Integer> start(Supplier<CompletableFuture<Integer>> attempt) {
-        try {
-            return attempt.get();
-        } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
     }
 }

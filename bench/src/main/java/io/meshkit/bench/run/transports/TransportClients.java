@@ -2,11 +2,8 @@ package io.meshkit.bench.run.transports;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.meshkit.bench.run.loop.ClosedLoop;
 import io.meshkit.bench.run.loop.MeasurementWindow;
@@ -65,9 +62,7 @@ public final class TransportClients implements AutoCloseable {
         this.localProcess = node.localProcess();
         try {
             for (TransportVariant transport : transports) {
-                operations.put(
-                        transport,
-                        open(transport, node.endpoint(), TlsMaterial.trusting(node.caPem()), "Bearer " + node.token()));
+                operations.put(transport, open(transport, node));
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             close();
@@ -101,27 +96,25 @@ public final class TransportClients implements AutoCloseable {
                 stats.errors());
     }
 
-    private AsyncOperation open(TransportVariant transport, Endpoint node, TlsMaterial tls, String authorization)
+    private AsyncOperation open(TransportVariant transport, TargetNode target)
             throws IOException, InterruptedException {
+        Endpoint node = target.endpoint();
+        TlsMaterial tls = TlsMaterial.trusting(target.caPem());
+        String authorization = "Bearer " + target.token();
         return switch (transport) {
-            case GRPC_H2 ->
-                grpcOperation(
-                        OmniRelayChannel.builder(node.host(), node.grpcPort())
-                                .tls(tls)
-                                .build(),
-                        authorization);
+            case GRPC_H2 -> grpcOperation(target.connect(), target);
             case GRPC_H2_HTTPS ->
                 grpcOperation(
                         OmniRelayChannel.builder(node.host(), node.httpsPort())
                                 .tls(tls)
                                 .build(),
-                        authorization);
+                        target);
             case GRPC_H3 ->
                 grpcOperation(
                         Http3Channel.builder(node.host(), node.httpsPort())
                                 .tls(tls)
                                 .build(),
-                        authorization);
+                        target);
             case REST_H3 -> {
                 RestHttp3Client client = new RestHttp3Client(node.host(), node.httpsPort(), tls, authorization);
                 closeActions.add(client::close);
@@ -131,12 +124,9 @@ public final class TransportClients implements AutoCloseable {
         };
     }
 
-    private AsyncOperation grpcOperation(ManagedChannel channel, String authorization) {
+    private AsyncOperation grpcOperation(ManagedChannel channel, TargetNode target) {
         closeActions.add(channel::shutdownNow);
-        Metadata metadata = new Metadata();
-        metadata.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), authorization);
-        Channel authenticatedChannel =
-                ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(metadata));
+        Channel authenticatedChannel = target.withBearerToken(channel);
         return sequence -> {
             UnaryObserver observer = new UnaryObserver();
             ClientCalls.asyncUnaryCall(

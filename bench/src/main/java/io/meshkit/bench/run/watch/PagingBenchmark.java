@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -139,17 +140,9 @@ public record PagingBenchmark(MeshKitClient client, CallSettings settings, Datas
     }
 
     private static long countDifferences(Map<String, Long> actual, Map<String, Long> expected) {
-        long differences = 0;
-        for (Map.Entry<String, Long> expectedEntry : expected.entrySet()) {
-            if (!Objects.equals(actual.get(expectedEntry.getKey()), expectedEntry.getValue())) {
-                differences++;
-            }
-        }
-        for (String name : actual.keySet()) {
-            if (!expected.containsKey(name)) {
-                differences++;
-            }
-        }
-        return differences;
+        return Stream.concat(actual.keySet().stream(), expected.keySet().stream())
+                .distinct()
+                .filter(name -> !Objects.equals(actual.get(name), expected.get(name)))
+                .count();
     }
 }

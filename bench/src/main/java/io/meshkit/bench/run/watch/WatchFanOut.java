@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.HdrHistogram.ConcurrentHistogram;
@@ -63,7 +64,7 @@ public record WatchFanOut(MeshKitClient client, CallSettings settings, List<Data
             throws InterruptedException {
         Histogram sendToDeliveryNanos = new ConcurrentHistogram(LATENCY_NANOS_MAX, 3);
         Histogram ackToDeliveryNanos = new ConcurrentHistogram(LATENCY_NANOS_MAX, 3);
-        WindowFlag measurementWindow = new WindowFlag();
+        AtomicBoolean isMeasuring = new AtomicBoolean();
         List<ManagedChannel> channels = new ArrayList<>();
         List<BenchmarkWatcher> readingWatches = new ArrayList<>();
         List<BenchmarkWatcher> stalledWatches = new ArrayList<>();
@@ -72,7 +73,7 @@ public record WatchFanOut(MeshKitClient client, CallSettings settings, List<Data
         try {
             openWatches(watchers, false, channels, readingWatches, message -> {
                 // sentNanos is the send time that the writer embedded in the change, or 0 for changes by others.
-                if (measurementWindow.open && message.sentNanos() != 0) {
+                if (isMeasuring.get() && message.sentNanos() != 0) {
                     // A change that is delivered before its acknowledgement is recorded with the minimum value.
                     ackToDeliveryNanos.recordValue(
                             Math.clamp(writer.nanosSinceAcknowledged(message.revision()), 1, LATENCY_NANOS_MAX));
@@ -92,10 +93,10 @@ public record WatchFanOut(MeshKitClient client, CallSettings settings, List<Data
                 CpuMeter meter = new CpuMeter(node.localProcess());
                 long acknowledgedBefore = writer.acknowledged();
                 long deliveredBefore = deliveredCount(readingWatches);
-                measurementWindow.open = true;
+                isMeasuring.set(true);
                 long startNanos = System.nanoTime();
                 Thread.sleep(window.toMillis());
-                measurementWindow.open = false;
+                isMeasuring.set(false);
                 double seconds = (System.nanoTime() - startNanos) / 1e9;
                 long rss = node.localProcess().totalRssBytes();
                 CpuMeter.CpuTime cpuTime = meter.read();
@@ -170,10 +171,6 @@ public record WatchFanOut(MeshKitClient client, CallSettings settings, List<Data
 
     private ChangeWriter newWriter(WriteLoad load) {
         return new ChangeWriter(client, settings, datasets, load.perSecond(), load.changesPerTransaction());
-    }
-
-    private static final class WindowFlag {
-        private volatile boolean open;
     }
 
     private void openWatches(
