@@ -4,7 +4,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.Executor;
 
 /**
- * An executor for {@link OmniRelayServer.Builder#executor} that decides which work runs first when the server is busy.
+ * An executor for {@code OmniRelayServer.Builder.executor} that decides which work runs first when the server is busy.
  * Tasks that belong to no call, such as plain HTTP routes, are passed to {@link #execute}.
  *
  * <p>Implementations must be thread-safe and must not block, because they are called on I/O threads.

@@ -38,7 +38,7 @@ public final class DowngradeLog {
      * @param id consecutive, starting at 1
      * @param timeMs Unix time in milliseconds
      * @param way the call's transport and encoding
-     * @param reason one of {@link io.omnirelay.transport.DowngradeHeader#all()}
+     * @param reason one of the values of {@link io.omnirelay.transport.DowngradeHeader}
      * @param refused whether the policy refused the call
      * @param remote the client's host
      * @param calls this call plus those of the same kind since the last such event

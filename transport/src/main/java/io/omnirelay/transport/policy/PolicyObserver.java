@@ -10,7 +10,7 @@ public interface PolicyObserver {
     /**
      * Called when a call has been admitted or refused.
      *
-     * @param reason why it was a downgrade or was refused, one of {@link io.omnirelay.transport.DowngradeHeader#all()};
+     * @param reason why it was a downgrade or was refused, one of the values of {@link io.omnirelay.transport.DowngradeHeader};
      *     null if it used a preferred transport and encoding, and the client reported no fallback
      */
     void called(String endpoint, Way way, TransportPolicy.Verdict verdict, @Nullable String reason);

@@ -38,7 +38,7 @@ public final class GrpcBridge implements StreamProtocol {
      *
      * @param services the services, with their interceptors already applied
      * @param inFlight the limit on concurrent requests, which is shared with REST
-     * @param budget the memory budget for request messages
+     * @param pools the memory budgets for request messages
      */
     public GrpcBridge(
             Collection<ServerServiceDefinition> services,

@@ -262,7 +262,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
                         .build());
     }
 
-    /** Reserves memory that {@link Request#parse} is about to use, or throws the error for the client. */
+    /** Reserves memory that {@link ReceivedMessage#parse} is about to use, or throws the error for the client. */
     protected final void reserveMemory(long bytes) {
         // A request that needs more than three quarters of the pool is rejected for good, and not as overload.
         if (parsedBytes + bytes > Math.max(PARSED_BYTES_ALLOWED, memoryClaim.poolCapacity() / 4 * 3)) {
@@ -278,7 +278,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         parsedBytes += bytes;
     }
 
-    /** Parses a message for {@link Request#parse}, or throws the error for the client. */
+    /** Parses a message for {@link ReceivedMessage#parse}, or throws the error for the client. */
     @SuppressWarnings("unchecked") // A prototype's builder builds messages of the prototype's type.
     protected final Q parse(ByteString bytes) {
         if (!(method.getRequestMarshaller() instanceof PrototypeMarshaller<Q> marshaller)
