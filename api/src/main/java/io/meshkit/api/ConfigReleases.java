@@ -4,6 +4,7 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigReleaseState;
+import io.meshkit.v1.ConfigVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,12 @@ public final class ConfigReleases {
 
     public static boolean isRunning(ConfigRelease release) {
         return release.getState() == ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING;
+    }
+
+    /** Returns false for a candidate that was not promoted. */
+    public static boolean wasCurrent(ConfigVersion version) {
+        return version.getReleaseState() != ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED
+                && version.getReleaseState() != ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING;
     }
 
     /** Returns true if the release is running, and its candidate is meant for the instance. */

@@ -6,6 +6,7 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.client.LiveConfig;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigVersion;
 import io.omnirelay.internal.config.InstanceIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,10 @@ class ConfigReleaseTest extends GrantedCredentials {
             assertThat(live.get().port()).isEqualTo(2);
         }
         assertThat(ok("config history shop")).containsSubsequence("aborted", "promoted");
+        assertThat(operator.config().history("shop"))
+                .as("a program that knows no releases must not take the aborted candidate for an earlier version")
+                .extracting(ConfigVersion::getVersion)
+                .containsExactly(2L, 1L);
         ok("config rollback shop");
         assertThat(ok("config get shop")).isEqualTo("port: 1\n");
     }

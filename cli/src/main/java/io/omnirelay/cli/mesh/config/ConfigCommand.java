@@ -136,7 +136,7 @@ public final class ConfigCommand {
     int history(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name) {
         return mesh.view(
                 ConfigServiceGrpc.getListConfigHistoryMethod(),
-                ListConfigHistoryRequest.newBuilder().setName(name).build(),
+                Documents.historyRequest(name),
                 response -> Tables.CONFIG_VERSIONS.print(response.getVersionsList(), mesh.streams()));
     }
 

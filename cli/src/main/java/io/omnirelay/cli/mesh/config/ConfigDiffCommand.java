@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
@@ -92,16 +93,12 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                 return compareWithSource(documents);
             }
             if (file == null && revisions.isEmpty()) {
-                List<ConfigVersion> history = session.call(
-                                ConfigServiceGrpc.getListConfigHistoryMethod(),
-                                ListConfigHistoryRequest.newBuilder()
-                                        .setName(name)
-                                        .build())
+                List<ConfigVersion> history = documents.history(name)
                         .getVersionsList();
                 // The history is newest first. An aborted candidate was never current, so nothing is compared with it.
                 List<ConfigVersion> changes = Stream.concat(
                                 history.stream().limit(1),
-                                history.stream().skip(1).filter(RollbackCommand::wasCurrent))
+                                history.stream().skip(1).filter(ConfigReleases::wasCurrent))
                         .toList();
                 return printDiff(historySide(documents, changes, 1), historySide(documents, changes, 0));
             }

@@ -9,6 +9,8 @@ import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ListConfigHistoryRequest;
+import io.meshkit.v1.ListConfigHistoryResponse;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
@@ -155,9 +157,20 @@ record Documents(MeshCommand mesh, Session session) {
                         "Choose one with " + option + " REVISION. " + historyHint(name));
     }
 
+    static ListConfigHistoryRequest historyRequest(String name) {
+        return ListConfigHistoryRequest.newBuilder()
+                .setName(name)
+                .setWithCandidates(true)
+                .build();
+    }
+
+    ListConfigHistoryResponse history(String name) {
+        return session.call(ConfigServiceGrpc.getListConfigHistoryMethod(), historyRequest(name));
+    }
+
     /** Returns the revisions that have this version number. There can be several, as numbers restart after a deletion. */
     List<Long> revisionsOfVersion(String name, long versionNumber) {
-        return session.client().config().history(name).stream()
+        return history(name).getVersionsList().stream()
                 .filter(each -> each.getVersion() == versionNumber && !each.getDeleted())
                 .map(ConfigVersion::getRevision)
                 .toList();

@@ -104,9 +104,7 @@ public final class PurgeCommand implements Callable<Integer> {
 
     private ListConfigHistoryResponse history(Session session) {
         try {
-            return session.call(
-                    ConfigServiceGrpc.getListConfigHistoryMethod(),
-                    ListConfigHistoryRequest.newBuilder().setName(name).build());
+            return new Documents(config.mesh, session).history(name);
         } catch (RegistryException e) {
             if (e.code() != ErrorCode.NOT_FOUND) {
                 throw e;

@@ -4,7 +4,6 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigVersion;
 import io.omnirelay.cli.adapters.ConfigAdapter;
 import io.omnirelay.cli.common.Session;
@@ -103,7 +102,6 @@ public final class RollbackCommand implements Callable<Integer> {
             ConfigDocument existing = documents.findExisting(name);
             Documents.requireNoRelease(existing);
             List<ConfigVersion> newestFirst = session.client().config().history(name).stream()
-                    .filter(RollbackCommand::wasCurrent)
                     // The history also has the versions that restoring a backup has undone.
                     .dropWhile(version -> existing != null
                             && version.getRevision()
@@ -132,12 +130,6 @@ public final class RollbackCommand implements Callable<Integer> {
                             + previous.getRevision());
             restore(documents, session.client().config().version(name, previous.getRevision()), existing);
         }
-    }
-
-    /** Returns false for a candidate that was not promoted. */
-    static boolean wasCurrent(ConfigVersion version) {
-        return version.getReleaseState() != ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED
-                && version.getReleaseState() != ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING;
     }
 
     /** The labels stay unchanged, unless the document was deleted: then the old version's labels are restored. */

@@ -2,6 +2,7 @@ package io.meshkit.domain.config;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.query.EncodedRows;
@@ -59,7 +60,10 @@ public final class ConfigQueries {
         }
         ListConfigHistoryResponse.Builder response = ListConfigHistoryResponse.newBuilder()
                 .setPurging(PurgeSteps.isRemovingContent(view, request.getName()));
-        ConfigHistory.listVersions(view, request.getName()).forEach(version -> response.addVersions(version.summary()));
+        ConfigHistory.listVersions(view, request.getName()).stream()
+                .map(ConfigHistory.Version::summary)
+                .filter(version -> request.getWithCandidates() || ConfigReleases.wasCurrent(version))
+                .forEach(response::addVersions);
         return response.getVersionsCount() == 0 && !response.getPurging()
                 ? new QueryResult.Refused(Errors.notFound(CONFIG.name(), request.getName()))
                 : new QueryResult.Answered(response.build());

@@ -29,7 +29,7 @@ function below(suffix, isAllowed = name => mightOn('GetConfig', 'config', name))
 }
 
 const latest = new Answer(() => below(''), 1000);
-const history = new Answer(() => below('/history', hasHistory), 1000);
+const history = new Answer(() => below('/history?withCandidates=true', hasHistory), 1000);
 const version = new Answer(() => (place().parameters.revision ? below(`/history/${encodeURIComponent(place().parameters.revision)}`, hasHistory) : ''), 1e9);
 // Asked only for a document that could be read, because the same right is needed.
 const status = new Answer(() => (latest.value && !latest.problem ? below('/status') : ''));
