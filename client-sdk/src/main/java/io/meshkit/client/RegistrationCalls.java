@@ -9,22 +9,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The calls with which a {@link ServiceRegistration} reads and writes its peer's record. They block. Thread-safe. */
-final class RegistrationCalls {
+record RegistrationCalls(MeshKitClient client, String peerId, Duration ttl) {
     /** The number of attempts to replace a record that is changed concurrently. */
     private static final int REPLACE_ATTEMPTS_MAX = 5;
 
     private static final MutationOptions STARTED =
             MutationOptions.newBuilder().setReason("service started").build();
-
-    private final MeshKitClient client;
-    private final String peerId;
-    private final Duration ttl;
-
-    RegistrationCalls(MeshKitClient client, String peerId, Duration ttl) {
-        this.client = client;
-        this.peerId = peerId;
-        this.ttl = ttl;
-    }
 
     /** Registers the peer without replacing a record. */
     PeerMutationResponse register(Peer description) {

@@ -17,17 +17,7 @@ import java.util.stream.Collectors;
  * CA's generation is a number in its name that starts at 1 and grows with each rotation. Only CAs of the given kind and
  * quorum (cluster of registry servers) are ever removed. Each change is atomic and idempotent.
  */
-public final class AuthorityFile {
-    private final Path file;
-    private final QuorumAuthority kind;
-    private final String quorumId;
-
-    public AuthorityFile(Path file, QuorumAuthority kind, String quorumId) {
-        this.file = file;
-        this.kind = kind;
-        this.quorumId = quorumId;
-    }
-
+public record AuthorityFile(Path file, QuorumAuthority kind, String quorumId) {
     /** Returns the CAs of this kind and quorum, in file order. */
     public List<X509Certificate> authorities() throws IOException {
         return read().stream()

@@ -29,8 +29,7 @@ import java.util.Optional;
  *
  * <p>Only the newest copy keeps its log and store. The directories of older copies remain, to show how often the disk has failed.
  */
-public final class DamagedCopies {
-
+public record DamagedCopies(Path directory) {
     private static final String MARKER_FILE = "corrupted";
     private static final String RECHECK_FILE = "recheck";
     private static final String COPIES_DIRECTORY = "damaged";
@@ -50,12 +49,6 @@ public final class DamagedCopies {
 
     private static final DateTimeFormatter COPY_NAME_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-
-    private final Path directory;
-
-    public DamagedCopies(Path directory) {
-        this.directory = directory;
-    }
 
     private Path marker() {
         return directory.resolve(MARKER_FILE);

@@ -29,16 +29,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not thread-safe.
  */
-final class StoreDirectories {
+record StoreDirectories(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
     private static final String LIVE = "LIVE";
     private static final Pattern STORE_NAME = Pattern.compile("g-(\\d{10})");
-
-    private final Path directory;
-
-    StoreDirectories(Path directory) {
-        this.directory = directory;
-    }
 
     /**
      * Returns the live store's directory at startup, and deletes all other store directories.

@@ -19,28 +19,15 @@ import java.util.function.Supplier;
  * because orchestrator probes have no credential; they reveal only whether the node is healthy and whether its disk is
  * faulty. The other routes, and the details of {@code /healthz}, need the scope {@code mesh.observe}.
  */
-public final class HttpRoutes {
+public record HttpRoutes(Readiness readiness, QuorumStatus status, Supplier<String> metrics, Supplier<byte[]> openApi) {
     private static final long DETAILS_TIMEOUT_MS = 2_000;
-
-    private final Readiness readiness;
-    private final QuorumStatus status;
-    private final Supplier<String> metrics;
-    private final Supplier<byte[]> openApi;
-
-    public HttpRoutes(Readiness readiness, QuorumStatus status, Supplier<String> metrics, Supplier<byte[]> openApi) {
-
-        this.readiness = readiness;
-        this.status = status;
-        this.metrics = metrics;
-        this.openApi = openApi;
-    }
 
     public List<Route> all() {
         return List.of(
                 new Route("/livez", request -> livenessResponse()),
                 new Route("/readyz", request -> readinessResponse()),
                 new Route("/healthz", request -> healthResponse()),
-                new Route("/metrics", request -> metrics()),
+                new Route("/metrics", request -> metricsResponse()),
                 new Route("/openapi.json", request -> new Response(200, "application/json", openApi.get())));
     }
 
@@ -81,7 +68,7 @@ public final class HttpRoutes {
         return Response.json(nodeStatus.getReady() ? 200 : 503, JsonWriter.compact(json) + "\n");
     }
 
-    private Response metrics() {
+    private Response metricsResponse() {
         return new Response(
                 200, PrometheusTextFormatWriter.CONTENT_TYPE, metrics.get().getBytes(StandardCharsets.UTF_8));
     }

@@ -19,18 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Spring Boot, documents for inactive profiles are ignored, a later value overrides an earlier one even if its key is
  * spelled or nested differently, and a later list replaces the whole earlier list.
  */
-public final class MergedDocuments {
+public record MergedDocuments(JsonElement tree, List<JsonElement> inactiveDocuments, boolean hasOverrides) {
     private static final Pattern INDEX = Pattern.compile("\\[\\d*]");
-
-    private final JsonElement tree;
-    private final List<JsonElement> inactiveDocuments;
-    private final boolean hasOverrides;
-
-    private MergedDocuments(JsonElement tree, List<JsonElement> inactiveDocuments, boolean hasOverrides) {
-        this.tree = tree;
-        this.inactiveDocuments = inactiveDocuments;
-        this.hasOverrides = hasOverrides;
-    }
 
     /** Wraps the tree of a format that has only one document and no profile conditions. */
     static MergedDocuments single(JsonElement tree) {
@@ -64,10 +54,6 @@ public final class MergedDocuments {
             merged = overlay(merged, document);
         }
         return new MergedDocuments(merged, inactiveDocuments, true);
-    }
-
-    public JsonElement tree() {
-        return tree;
     }
 
     /** Returns the value at the path, or null if there is none. */

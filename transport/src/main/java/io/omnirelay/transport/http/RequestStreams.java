@@ -16,20 +16,8 @@ import java.util.function.Consumer;
  *
  * <p>All listeners of a server share one instance, so that one memory budget covers all request bodies.
  */
-public final class RequestStreams {
-    private final TransportLimits limits;
-    private final ExchangeHandler exchangeHandler;
-    private final StreamProtocol streamProtocol;
-    private final ClientPools pools;
-
-    public RequestStreams(
-            TransportLimits limits, ClientPools pools, ExchangeHandler exchangeHandler, StreamProtocol streamProtocol) {
-        this.limits = limits;
-        this.exchangeHandler = exchangeHandler;
-        this.streamProtocol = streamProtocol;
-        this.pools = pools;
-    }
-
+public record RequestStreams(
+        TransportLimits limits, ClientPools pools, ExchangeHandler exchangeHandler, StreamProtocol streamProtocol) {
     /**
      * Returns a handler for one stream.
      *

@@ -29,17 +29,9 @@ import java.util.TreeMap;
  * 64-bit integers are numbers, enums have their short names, and {@code Any} holds base64. Fields are ordered by number
  * and map keys are sorted, so the output is deterministic.
  */
-final class JsonPrinter {
+record JsonPrinter(JsonGenerator json, boolean printDefaults) {
     /** 2^53. Whole doubles below it are printed without a fraction. */
     private static final double EXACT_INTEGER_MAX = 9_007_199_254_740_992.0;
-
-    private final JsonGenerator json;
-    private final boolean printDefaults;
-
-    JsonPrinter(JsonGenerator json, boolean printDefaults) {
-        this.json = json;
-        this.printDefaults = printDefaults;
-    }
 
     void writeMessage(MessageOrBuilder message) throws IOException {
         switch (WellKnown.of(message.getDescriptorForType())) {

@@ -10,7 +10,7 @@ import java.util.List;
  * slower. So a client that is cut off from all nodes tries one at a time, paced only by {@link NodeBackoff}, and sends no
  * probes beside that. A new client also begins with one node. Both connect to the others once they have reached one. Thread-safe.
  */
-final class Connecting {
+record Connecting(List<NodeChannel> nodes) {
     /** A node that has sent nothing for so long is passed over, and so is its QUIC port. */
     static final Duration FIRST_PACKET_WAIT = Duration.ofMillis(400);
 
@@ -22,12 +22,6 @@ final class Connecting {
 
     /** The kernel of a busy node still accepts a TCP connection at once. */
     static final Duration TCP_ACCEPT_TIMEOUT = Duration.ofSeconds(1);
-
-    private final List<NodeChannel> nodes;
-
-    Connecting(List<NodeChannel> nodes) {
-        this.nodes = nodes;
-    }
 
     /** Returns true if no node can be reached. Calls then try the nodes in turn, so probes would only add handshakes. */
     boolean isCutOff() {

@@ -14,30 +14,15 @@ import org.jspecify.annotations.Nullable;
  * Retries a shard worker's mutations until their outcome is known, without an overall deadline. A mutation whose
  * response was lost may have been applied, so it is resent with the same request id, for which the registry replays the
  * original response. Outcomes are delivered on the worker's event loop.
+ *
+ * @param timeout the timeout of each individual call
  */
-public final class IdempotentRetry {
-
-    private final OwnerContext context;
-    private final WorkerEventLoop eventLoop;
-    private final Supervision supervision;
-    private final Duration timeout;
-
+public record IdempotentRetry(
+        OwnerContext context, WorkerEventLoop eventLoop, Supervision supervision, Duration timeout) {
     /** Receives either the response, or the definite rejection of a mutation that was not applied. */
     @FunctionalInterface
     interface Outcome<R> {
         void accept(@Nullable R response, @Nullable RegistryException rejection);
-    }
-
-    /**
-     * Creates the retry helper.
-     *
-     * @param timeout the timeout of each individual call
-     */
-    public IdempotentRetry(OwnerContext context, WorkerEventLoop eventLoop, Supervision supervision, Duration timeout) {
-        this.supervision = supervision;
-        this.context = context;
-        this.eventLoop = eventLoop;
-        this.timeout = timeout;
     }
 
     /**

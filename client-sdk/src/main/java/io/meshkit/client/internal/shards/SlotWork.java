@@ -13,46 +13,20 @@ import java.util.function.Consumer;
 /**
  * Takes the steps of {@link ShardSlots} that run the application's handler: it prepares, starts and stops the work on a
  * shard, and gives up a shard whose handler is stuck. Used only on the worker's event loop.
+ *
+ * @param enter moves a slot to another state
+ * @param reconcile takes a slot's next step
  */
-final class SlotWork {
-
-    private final OwnerContext context;
-    private final WorkerEventLoop eventLoop;
-    private final HandlerCalls handler;
-    private final ShardClaims claims;
-    private final SlotReports reports;
-    private final ConcurrentMap<String, HeldShard> heldShards;
-    private final Retries retries;
-    private final BiConsumer<ShardSlot, State> enter;
-    private final Consumer<ShardSlot> reconcile;
-
-    /**
-     * Creates the steps for one worker.
-     *
-     * @param enter moves a slot to another state
-     * @param reconcile takes a slot's next step
-     */
-    SlotWork(
-            OwnerContext context,
-            WorkerEventLoop eventLoop,
-            HandlerCalls handler,
-            ShardClaims claims,
-            SlotReports reports,
-            ConcurrentMap<String, HeldShard> heldShards,
-            Retries retries,
-            BiConsumer<ShardSlot, State> enter,
-            Consumer<ShardSlot> reconcile) {
-        this.context = context;
-        this.eventLoop = eventLoop;
-        this.handler = handler;
-        this.claims = claims;
-        this.reports = reports;
-        this.heldShards = heldShards;
-        this.retries = retries;
-        this.enter = enter;
-        this.reconcile = reconcile;
-    }
-
+record SlotWork(
+        OwnerContext context,
+        WorkerEventLoop eventLoop,
+        HandlerCalls handler,
+        ShardClaims claims,
+        SlotReports reports,
+        ConcurrentMap<String, HeldShard> heldShards,
+        Retries retries,
+        BiConsumer<ShardSlot, State> enter,
+        Consumer<ShardSlot> reconcile) {
     /** Has the handler prepare a shard that is assigned to this worker. */
     void prepare(ShardSlot slot, Shard record) {
         Preparation preparation = new Preparation(record);

@@ -7,19 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Calls one of the application's listeners, handlers or suppliers on behalf of a task. The task is degraded while the
  * call is blocked, and from an exception until the next call that returns. Thread-safe.
  */
-public final class Callback {
-    private final String description;
-    private final ApplicationCode origin;
-    private final Supervision supervision;
-    private final SupervisedTask task;
-
-    Callback(String description, ApplicationCode origin, Supervision supervision, SupervisedTask task) {
-        this.description = description;
-        this.origin = origin;
-        this.supervision = supervision;
-        this.task = task;
-    }
-
+public record Callback(String description, ApplicationCode origin, Supervision supervision, SupervisedTask task) {
     /** Calls the code on one of the SDK's threads, whose interrupt flag it then clears. Returns what was thrown. */
     public @Nullable Throwable invoke(Runnable code) {
         Throwable thrown = invokeOnCallerThread(code);

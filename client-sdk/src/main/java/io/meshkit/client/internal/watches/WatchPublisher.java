@@ -12,17 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Adapts a registry watch to a {@link Flow.Publisher}. Each subscriber gets its own watch, which pauses while the
  * subscriber has no demand.
  */
-public final class WatchPublisher implements Flow.Publisher<WatchResponse> {
-    private final WatchStarter starter;
-
+public record WatchPublisher(WatchStarter starter) implements Flow.Publisher<WatchResponse> {
     /** Starts a watch. */
     @FunctionalInterface
     public interface WatchStarter {
         Watch watch(WatchListener listener);
-    }
-
-    public WatchPublisher(WatchStarter starter) {
-        this.starter = starter;
     }
 
     @Override

@@ -34,15 +34,12 @@ import java.util.stream.Stream;
  * Where a legacy RPC has no pagination, it collects all pages, up to {@link #RESPONSE_ITEMS_MAX} items. Thread-safe; methods
  * block.
  */
-final class ControlReads {
+record ControlReads(Reader reads, Leases leases) {
     /** The maximum number of peers, leaderships or diffs in one response. */
     static final int RESPONSE_ITEMS_MAX = 10_000;
 
     private static final int PAGE_SIZE = 500;
     private static final int LEASES_PER_CALL = 1_000;
-
-    private final Reader reads;
-    private final Leases leases;
 
     /** Calls a read RPC of the current API, {@code meshkit.v1}. {@code response} is a prototype of the result. */
     @FunctionalInterface
@@ -54,11 +51,6 @@ final class ControlReads {
     @FunctionalInterface
     interface Leases {
         ListLeasesResponse list(ListLeasesRequest request, Deadline deadline);
-    }
-
-    ControlReads(Reader reads, Leases leases) {
-        this.reads = reads;
-        this.leases = leases;
     }
 
     ListShardsResponse shards(ShardFilter filter, int pageSize, String cursor, Deadline deadline) {

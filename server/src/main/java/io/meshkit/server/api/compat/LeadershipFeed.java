@@ -20,14 +20,8 @@ import java.util.UUID;
  *
  * <p>A new fencing token means an election. Other changes, such as a new candidate, produce no event. Stateless.
  */
-final class LeadershipFeed implements WatchTranslator<LeadershipEvent> {
+record LeadershipFeed(ScopeFilter filter) implements WatchTranslator<LeadershipEvent> {
     private static final String NO_CORRELATION = new UUID(0, 0).toString();
-
-    private final ScopeFilter filter;
-
-    LeadershipFeed(ScopeFilter filter) {
-        this.filter = filter;
-    }
 
     @Override
     public List<LeadershipEvent> translate(WatchResponse message) {

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * <p>This class never blocks. It only computes <i>steps</i> (renew, expire or checkpoint one lease), which the
  * {@code Lessor} proposes to the Raft log. Callers must hold the lessor's lock.
  */
-final class HeldLeases {
+record HeldLeases(
+        Supplier<LeaseSettings> settings, LeaseClock clock, LeaseTable table, ExpiryGuard guard, LeaseMetrics metrics) {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
@@ -34,25 +35,6 @@ final class HeldLeases {
      * @param reason the reason to record in the audit history
      */
     record Steps(String reason, List<HeldLease> leases, List<LeaseStep> steps) {}
-
-    private final Supplier<LeaseSettings> settings;
-    private final LeaseClock clock;
-    private final LeaseTable table;
-    private final ExpiryGuard guard;
-    private final LeaseMetrics metrics;
-
-    HeldLeases(
-            Supplier<LeaseSettings> settings,
-            LeaseClock clock,
-            LeaseTable table,
-            ExpiryGuard guard,
-            LeaseMetrics metrics) {
-        this.table = table;
-        this.settings = settings;
-        this.clock = clock;
-        this.guard = guard;
-        this.metrics = metrics;
-    }
 
     int size() {
         return table.size();

@@ -15,18 +15,8 @@ import java.util.function.BiConsumer;
  * marks each lease as busy until its command completes. It is used by the {@code Lessor}, which manages leases on the
  * leader. Callers must hold the lessor's lock.
  */
-final class LeaseStepProposer {
+record LeaseStepProposer(LeaseLog log) {
     private static final long PROPOSE_TIMEOUT_MS = 10_000;
-
-    private final LeaseLog log;
-
-    LeaseStepProposer(LeaseLog log) {
-        this.log = log;
-    }
-
-    LeaseLog log() {
-        return log;
-    }
 
     /**
      * Proposes one step for each of the leases, in commands of bounded size. None of the leases may have a step in

@@ -18,16 +18,8 @@ import io.meshkit.v1.CreateRebalancePlanRequest;
  * log. With many shards, computing them in the state machine would take too long. Moves that have become invalid by
  * then are skipped when the plan is executed.
  */
-public final class PlanPreprocessor {
+public record PlanPreprocessor(Replica replica, ReadBarrier barrier) {
     private static final long BARRIER_TIMEOUT_MS = 10_000;
-
-    private final Replica replica;
-    private final ReadBarrier barrier;
-
-    private PlanPreprocessor(Replica replica, ReadBarrier barrier) {
-        this.replica = replica;
-        this.barrier = barrier;
-    }
 
     public static void addTo(RpcHandlers rpcs, Replica replica, ReadBarrier barrier) {
         rpcs.before(CreateRebalancePlanRequest.class, new PlanPreprocessor(replica, barrier)::addComputedMoves);

@@ -11,13 +11,7 @@ import java.util.Map;
  * which proves that the caller holds the requested certificate's private key, and that the request was made for this
  * quorum and this token. The facts that it returns are the workload's own unverified claims.
  */
-public final class PossessionAttestor implements Attestor {
-    private final String quorumId;
-
-    public PossessionAttestor(String quorumId) {
-        this.quorumId = quorumId;
-    }
-
+public record PossessionAttestor(String quorumId) implements Attestor {
     @Override
     public Map<String, String> attest(JoinRequest request, SigningRequest signingRequest, String tokenId) {
         byte[] message = PossessionProof.ofJoin(

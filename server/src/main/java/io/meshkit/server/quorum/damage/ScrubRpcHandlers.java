@@ -12,19 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles the RPCs that start a scrub and report its progress. A scrub verifies the checksums of this node's files.
  * Thread-safe.
+ *
+ * @param scrubber null if the node keeps its data in memory
  */
-public final class ScrubRpcHandlers {
-    private final @Nullable Scrubber scrubber;
-
-    /**
-     * Creates the handlers.
-     *
-     * @param scrubber null if the node keeps its data in memory
-     */
-    public ScrubRpcHandlers(@Nullable Scrubber scrubber) {
-        this.scrubber = scrubber;
-    }
-
+public record ScrubRpcHandlers(@Nullable Scrubber scrubber) {
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(StartScrubRequest.class, (request, _, deadline) -> start(request, deadline));
         rpcs.on(GetScrubRequest.class, (request, _, deadline) -> get(request, deadline));

@@ -32,34 +32,17 @@ import org.yaml.snakeyaml.nodes.Tag;
  * Parses JSON into SnakeYAML nodes, so that JSON and YAML input can share one reader. A YAML parser cannot do this
  * itself, because it rejects {@code \/} and reads {@code 1e3} as a string. The items of selected top-level lists can be
  * streamed to a consumer, so that a large file need not fit into memory.
+ *
+ * @param streamedLists the names of the top-level lists whose items are passed to the sink instead of being kept
+ * @param limits null if the text is our own, and may have any size
  */
-public final class JsonNodeParser {
+public record JsonNodeParser(
+        JsonParser json, Set<String> streamedLists, BiConsumer<String, Node> sink, @Nullable LimitingReader limits) {
     /** Numbers with a larger exponent keep it, because their plain decimal form would be too long. */
     private static final int EXPONENT_MAX = 400;
 
     /** The source name in each node's position mark, by which {@link #isJson(Node)} recognizes it. */
     private static final String SOURCE = "JSON";
-
-    private final JsonParser json;
-
-    /** The names of the top-level lists whose items are passed to the sink instead of being kept. */
-    private final Set<String> streamedLists;
-
-    private final BiConsumer<String, Node> sink;
-
-    /** Null if the text is our own, and may have any size. */
-    private final @Nullable LimitingReader limits;
-
-    private JsonNodeParser(
-            JsonParser json,
-            Set<String> streamedLists,
-            BiConsumer<String, Node> sink,
-            @Nullable LimitingReader limits) {
-        this.limits = limits;
-        this.json = json;
-        this.streamedLists = streamedLists;
-        this.sink = sink;
-    }
 
     /** Parses the text, or returns empty if it is not JSON. */
     public static Optional<Node> parse(String text, int depthMax) {
