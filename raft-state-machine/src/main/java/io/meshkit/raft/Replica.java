@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The server's interface to its local Raft member. It proposes commands, provides the barrier for linearizable reads,
@@ -132,6 +133,13 @@ public interface Replica extends AutoCloseable {
 
     /** Returns a read-only view of the currently applied state. The caller must close it. */
     StoreSnapshot snapshot();
+
+    /** Reads from a {@link #snapshot} and closes it. The result must not refer to the snapshot. */
+    default <T> T read(Function<StoreSnapshot, T> reader) {
+        try (StoreSnapshot view = snapshot()) {
+            return reader.apply(view);
+        }
+    }
 
     ReplicaStatus status();
 

@@ -152,10 +152,8 @@ public record Mutations(
     }
 
     private boolean hasStoredOutcome(Message request, Principal caller) {
-        try (StoreSnapshot snapshot = replica.snapshot()) {
-            return Dedupe.hasStoredOutcome(
-                    snapshot, caller.name(), Requests.options(request).getRequestId());
-        }
+        return replica.read(snapshot -> Dedupe.hasStoredOutcome(
+                snapshot, caller.name(), Requests.options(request).getRequestId()));
     }
 
     /** Omits the display name while older members may be running, so that its bearer can write during an upgrade. */
@@ -210,9 +208,7 @@ public record Mutations(
     private CommandOutcome attempt(
             Command command, boolean isApplied, boolean mayBeCostly, long lingerMs, Deadline deadline) {
         if (Commands.options(command).getDryRun()) {
-            try (StoreSnapshot snapshot = replica.snapshot()) {
-                return stateMachine.dryRun(snapshot, command, clock.millis(), mayBeCostly);
-            }
+            return replica.read(snapshot -> stateMachine.dryRun(snapshot, command, clock.millis(), mayBeCostly));
         }
         if (isApplied) {
             try (StoreSnapshot snapshot = replica.snapshot()) {

@@ -33,7 +33,6 @@ import io.meshkit.server.runtime.config.BootstrapSettings;
 import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.security.access.AdminAccessExpiry;
 import io.meshkit.server.security.access.ExpiringCredentials;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import java.security.SecureRandom;
@@ -97,11 +96,7 @@ public record NodeServices(
             }
         });
         AdminAccessExpiry adminAccessExpiry = new AdminAccessExpiry(node.clock()::millis);
-        node.metrics().gauge("meshkit_access_admin_seconds", () -> () -> {
-            try (StoreSnapshot view = replica.snapshot()) {
-                return adminAccessExpiry.seconds(view);
-            }
-        });
+        node.metrics().gauge("meshkit_access_admin_seconds", () -> () -> replica.read(adminAccessExpiry::seconds));
         ExpiringCredentials.register(node.metrics(), replica, node.clock()::millis);
         SecureRandom random = new SecureRandom();
         // requireCurrent blocks writes until this region has confirmed that no other region has become the primary.

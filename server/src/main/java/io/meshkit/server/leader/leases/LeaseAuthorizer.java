@@ -100,9 +100,7 @@ public record LeaseAuthorizer(
     }
 
     private boolean allExistLocally(List<Long> ids) {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return ids.stream().distinct().allMatch(id -> LeaseRows.get(view, id) != null);
-        }
+        return replica.read(view -> ids.stream().distinct().allMatch(id -> LeaseRows.get(view, id) != null));
     }
 
     /**

@@ -7,7 +7,6 @@ import io.meshkit.client.WatchSignal;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.replication.BackfillDiff;
 import io.meshkit.server.quorum.proposals.LeaderLog;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.BackfillRequest;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.CopiedRecord;
@@ -134,9 +133,7 @@ final class Backfill implements AutoCloseable {
     }
 
     private static List<CopiedRecord> readNext(BackfillDiff diff, LeaderLog log) {
-        try (StoreSnapshot view = log.replica().snapshot()) {
-            return diff.next(view);
-        }
+        return log.replica().read(diff::next);
     }
 
     private BackfillRequest.Builder newRequest() {

@@ -5,7 +5,6 @@ import io.meshkit.client.CallSettings;
 import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.server.quorum.proposals.LeaderLog;
 import io.meshkit.server.runtime.telemetry.Redaction;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.CopyCredentialsRequest;
 import io.meshkit.v1.ListSharedCredentialsRequest;
 import io.meshkit.v1.ListSharedCredentialsResponse;
@@ -114,10 +113,8 @@ final class CredentialFeed implements AutoCloseable {
                                 .build(),
                         CallSettings.DEFAULT.withDeadline(PAGE_TIMEOUT))
                 .response();
-        SharedCredentials newCredentials;
-        try (StoreSnapshot view = log.replica().snapshot()) {
-            newCredentials = CredentialCopies.newEntries(view, page.getCredentials(), regions.nowMs());
-        }
+        SharedCredentials newCredentials =
+                log.replica().read(view -> CredentialCopies.newEntries(view, page.getCredentials(), regions.nowMs()));
         if (newCredentials.getSerializedSize() > 0) {
             Replicator.propose(
                     log,

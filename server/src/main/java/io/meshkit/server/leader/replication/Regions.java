@@ -141,9 +141,7 @@ public final class Regions implements ApplyListener {
     }
 
     RegionState localState() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return localState(view);
-        }
+        return replica.read(this::localState);
     }
 
     RegionState localState(StoreView view) {

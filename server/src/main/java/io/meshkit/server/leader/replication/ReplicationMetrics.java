@@ -10,7 +10,6 @@ import io.meshkit.domain.replication.RegionSteps;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Replica;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.Region;
@@ -106,11 +105,7 @@ final class ReplicationMetrics {
     }
 
     private void gauge(String series, ToLongFunction<StoreView> value) {
-        registry.register(series, (Gauge<Number>) () -> {
-            try (StoreSnapshot view = replica.snapshot()) {
-                return value.applyAsLong(view);
-            }
-        });
+        registry.register(series, (Gauge<Number>) () -> replica.read(value::applyAsLong));
     }
 
     private static String series(String name, String label, String value) {

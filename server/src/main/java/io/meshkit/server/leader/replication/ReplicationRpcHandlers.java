@@ -101,9 +101,7 @@ public record ReplicationRpcHandlers(
 
     /** Returns true if certificates are stored for the SPIFFE id, which may be from another region's trust domain. */
     private boolean hasCertificates(String spiffeId) {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return IndexScans.count(view, CertificateKind.bySpiffePrefix(spiffeId)) > 0;
-        }
+        return replica.read(view -> IndexScans.count(view, CertificateKind.bySpiffePrefix(spiffeId)) > 0);
     }
 
     private ListSharedCredentialsResponse listCredentials(

@@ -13,7 +13,6 @@ import io.meshkit.server.leader.leases.ReplicaLeaseLog;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.Waits;
 import io.meshkit.server.runtime.clock.NodeClock;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.FailOverClusterRequest;
@@ -79,16 +78,14 @@ public final class FailoverController {
 
     private void checkClusters() {
         long term = replica.currentTerm();
-        if (!lessor.allowsFailoverIn(term) || !hasClusters()) {
+        if (!lessor.allowsFailoverIn(term) || !replica.read(FailoverMonitor::hasClusters)) {
             reset();
             return;
         }
         Waits.await(new ReplicaLeaseLog(replica).confirm(RAFT_TIMEOUT_MS), Deadline.inMs(RAFT_TIMEOUT_MS));
         long startNanos = System.nanoTime();
-        FailoverMonitor.Findings findings;
-        try (StoreSnapshot view = replica.snapshot()) {
-            findings = monitor.check(view, term, TimeUnit.NANOSECONDS.toMillis(clock.nanos()), clock.millis());
-        }
+        FailoverMonitor.Findings findings = replica.read(
+                view -> monitor.check(view, term, TimeUnit.NANOSECONDS.toMillis(clock.nanos()), clock.millis()));
         sleepMs = Math.max(INTERVAL_MS, SLEEP_FACTOR * elapsedMs(startNanos));
         findings.blocked().forEach((id, reason) -> {
             if (!reason.equals(blocked.get(id))) {
@@ -105,12 +102,6 @@ public final class FailoverController {
             if (lessor.allowsFailoverIn(term)) {
                 propose(request);
             }
-        }
-    }
-
-    private boolean hasClusters() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return FailoverMonitor.hasClusters(view);
         }
     }
 

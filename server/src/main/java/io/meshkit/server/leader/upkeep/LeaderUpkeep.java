@@ -161,9 +161,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     }
 
     private boolean isInitialized() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return PositionTokens.hasKey(view, clusterId) && !needsSeed(view);
-        }
+        return replica.read(view -> PositionTokens.hasKey(view, clusterId) && !needsSeed(view));
     }
 
     private boolean needsSeed(StoreView view) {

@@ -10,7 +10,6 @@ import io.meshkit.server.quorum.disk.DirectorySize;
 import io.meshkit.server.runtime.config.AdmissionSettings;
 import io.meshkit.server.runtime.config.JournalSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.StateRow.RecordCount;
 import java.util.Objects;
@@ -72,11 +71,7 @@ public record CapacityMetrics(MetricRegistry registry, Replica replica) {
     }
 
     private void registerStoreGauge(String series, ToDoubleFunction<StoreView> value) {
-        registerGauge(series, () -> {
-            try (StoreSnapshot view = replica.snapshot()) {
-                return value.applyAsDouble(view);
-            }
-        });
+        registerGauge(series, () -> replica.read(value::applyAsDouble));
     }
 
     private void registerGauge(String series, Gauge<Number> value) {

@@ -7,7 +7,6 @@ import io.meshkit.domain.access.RecordedAuthorities;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.Waits;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.AuthorityRecord.State;
@@ -27,9 +26,7 @@ record AuthorityRecorder(Replica replica) {
     private static final long PROPOSE_MS = 5_000;
 
     List<AuthorityRecord> recordedCas() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return RecordedAuthorities.read(view);
-        }
+        return replica.read(RecordedAuthorities::read);
     }
 
     /**

@@ -4,7 +4,6 @@ import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 
 import io.meshkit.raft.Replica;
 import io.meshkit.server.runtime.config.ServerConfig;
-import io.meshkit.storage.StoreSnapshot;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.transport.internal.TextFiles;
@@ -78,10 +77,8 @@ final class ClientPortCertificate {
                 || ProvisionalCertificate.isProvisional(currentCertificate)) {
             return namesThisNode;
         }
-        try (StoreSnapshot view = replica.snapshot()) {
-            return CERTIFICATE.exists(
-                    view, CERTIFICATE.ref(currentCertificate.getSerialNumber().toString(16)));
-        }
+        String serial = currentCertificate.getSerialNumber().toString(16);
+        return replica.read(view -> CERTIFICATE.exists(view, CERTIFICATE.ref(serial)));
     }
 
     /** Returns true if clients that accept the current certificate will also accept the issued one. */

@@ -13,7 +13,6 @@ import io.meshkit.server.quorum.proposals.ReadBarrier;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.RpcHandlers;
 import io.meshkit.server.runtime.clock.CheckedClock;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RepairClockRequest;
@@ -96,8 +95,6 @@ public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals 
     }
 
     private long logTimeMs() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return StateMeta.lastAppliedTimeMs(view);
-        }
+        return replica.read(StateMeta::lastAppliedTimeMs);
     }
 }

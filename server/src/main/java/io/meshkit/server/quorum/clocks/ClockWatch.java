@@ -9,7 +9,6 @@ import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.clock.CheckedClock;
 import io.meshkit.server.runtime.clock.ClockWarnings;
 import io.meshkit.server.runtime.lifecycle.BackgroundLoop;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.TransferLeadershipRequest;
 import java.time.Duration;
 import java.util.Optional;
@@ -175,9 +174,7 @@ public final class ClockWatch implements AutoCloseable {
 
     /** Returns the timestamp of the last applied log entry, in Unix ms. */
     private long logTimeMs() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return StateMeta.lastAppliedTimeMs(view);
-        }
+        return replica.read(StateMeta::lastAppliedTimeMs);
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.Waits;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.NoteMemberRequest;
 import io.meshkit.v1.QuorumMemberRecord;
@@ -25,15 +24,11 @@ record MemberRecords(Replica replica) {
     private static final long WRITE_TIMEOUT_MS = 10_000;
 
     Optional<QuorumMemberRecord> find(NodeId node) {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return MemberRows.find(view, node.value());
-        }
+        return replica.read(view -> MemberRows.find(view, node.value()));
     }
 
     List<QuorumMemberRecord> all() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return MemberKind.MEMBER.all(view);
-        }
+        return replica.read(MemberKind.MEMBER::all);
     }
 
     /**

@@ -129,9 +129,7 @@ public final class AccessState implements ApplyListener {
         if (cachedValue != null) {
             return cachedValue;
         }
-        try (StoreSnapshot view = replica.snapshot()) {
-            return grants(view, caller);
-        }
+        return replica.read(view -> grants(view, caller));
     }
 
     /** Returns the caller's permissions in the given view. */
@@ -183,16 +181,12 @@ public final class AccessState implements ApplyListener {
 
     /** Returns the hash of a join token's secret. Join tokens are short-lived, so they are not cached. */
     Optional<ByteString> joinSecret(String id) {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return Optional.ofNullable(JoinTokenKind.secretHash(view, id));
-        }
+        return replica.read(view -> Optional.ofNullable(JoinTokenKind.secretHash(view, id)));
     }
 
     /** Returns the serial number of the record that covers this certificate in the local replica, if any. */
     public Optional<String> findRecordedSerial(WorkloadCertificate certificate) {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return IssuedCertificates.findRecordedSerial(view, certificate);
-        }
+        return replica.read(view -> IssuedCertificates.findRecordedSerial(view, certificate));
     }
 
     private static Optional<Token> token(StoreView view, String id) {

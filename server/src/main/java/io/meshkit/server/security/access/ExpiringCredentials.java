@@ -13,7 +13,6 @@ import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Replica;
 import io.meshkit.storage.Cursor;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
@@ -59,11 +58,8 @@ public final class ExpiringCredentials<T extends Message> {
     }
 
     private void register(MetricRegistry metrics, Replica replica) {
-        metrics.register("meshkit_access_ending{kind=\"" + kind.name() + "\"}", (Gauge<Number>) () -> {
-            try (StoreSnapshot view = replica.snapshot()) {
-                return countExpiringSoon(view);
-            }
-        });
+        Gauge<Number> count = () -> replica.read(this::countExpiringSoon);
+        metrics.register("meshkit_access_ending{kind=\"" + kind.name() + "\"}", count);
     }
 
     /** Returns the number of records that expire within {@link #SOON_MS}. */

@@ -112,9 +112,7 @@ public final class RegionAuthorities implements AuthenticationProvider {
     }
 
     private SharedCredentials readStoredCas() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return CredentialCopies.authorities(view);
-        }
+        return replica.read(CredentialCopies::authorities);
     }
 
     @Override

@@ -4,9 +4,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.raft.Replica;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.CommandOutcome;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +40,7 @@ public final class TokenUseRecorder implements AutoCloseable {
     /** Submits the uses that are due. Called only on the flush thread, or by a test. */
     void flush(long deadlineMs) {
         try {
-            for (TokenUses.Batch batch : dueBatches()) {
+            for (TokenUses.Batch batch : replica.read(uses::dueBatches)) {
                 CommandOutcome outcome = submitter.submit(
                         Commands.withRequestId(
                                 Commands.wrapAsSystem(batch.request(), PRINCIPAL), RequestIds.next("tokens")),
@@ -64,12 +62,6 @@ public final class TokenUseRecorder implements AutoCloseable {
                     "Failed to record token usage; will retry. Tokens still work, but their last-use"
                             + " times may be out of date. If this repeats, report it as a bug",
                     e);
-        }
-    }
-
-    private List<TokenUses.Batch> dueBatches() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            return uses.dueBatches(view);
         }
     }
 
