@@ -10,6 +10,7 @@ import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.services.ServiceKind;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.runtime.lifecycle.BackgroundLoop;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionRow;
@@ -37,7 +38,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
     private final Replica replica;
     private final Catalog catalog = new Catalog();
     private final Object updateLock = new Object();
-    private final Thread thread = Thread.ofPlatform().name("discovery").daemon().unstarted(this::run);
+    private final BackgroundLoop loop = new BackgroundLoop("discovery", this::step);
     private CatalogChanges changes = new CatalogChanges();
     private volatile boolean active;
     private volatile boolean diverged;
@@ -54,7 +55,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
      */
     public Discovery start(Consumer<Set<String>> changeListener) {
         listener = changeListener;
-        thread.start();
+        loop.start();
         return this;
     }
 
@@ -164,15 +165,9 @@ public final class Discovery implements ApplyListener, AutoCloseable {
         }
     }
 
-    private void run() {
-        try {
-            while (true) {
-                awaitChanges();
-                Thread.sleep(tryUpdate() ? PAUSE_MS : RETRY_MS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    private void step() throws InterruptedException {
+        awaitChanges();
+        Thread.sleep(tryUpdate() ? PAUSE_MS : RETRY_MS);
     }
 
     private boolean tryUpdate() {
@@ -208,7 +203,6 @@ public final class Discovery implements ApplyListener, AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        thread.interrupt();
-        thread.join();
+        loop.closeAndWait(Long.MAX_VALUE);
     }
 }

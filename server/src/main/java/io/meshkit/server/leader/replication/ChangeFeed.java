@@ -8,6 +8,7 @@ import io.meshkit.client.WatchSignal;
 import io.meshkit.domain.replication.CopyHandlers;
 import io.meshkit.server.quorum.proposals.LeaderLog;
 import io.meshkit.server.runtime.calls.Deadline;
+import io.meshkit.server.runtime.lifecycle.BackgroundLoop;
 import io.meshkit.server.runtime.telemetry.Redaction;
 import io.meshkit.v1.ExchangeRegionStateResponse;
 import io.meshkit.v1.RegionRole;
@@ -44,10 +45,11 @@ final class ChangeFeed implements AutoCloseable {
     private final LeaderLog log;
     private final Path directory;
     private final ReplicationMetrics metrics;
-    private final Thread thread;
-    private volatile boolean closed;
+    private final BackgroundLoop loop;
     private volatile boolean applyingBackfill;
     private volatile long retryMs = RETRY_MS_MIN;
+    /** Whether the next revision is too large for a log entry, which requires a backfill. */
+    private boolean needsBackfill;
 
     ChangeFeed(Regions regions, RegionLink source, LeaderLog log, Path directory, ReplicationMetrics metrics) {
         this.regions = regions;
@@ -55,14 +57,11 @@ final class ChangeFeed implements AutoCloseable {
         this.log = log;
         this.directory = directory;
         this.metrics = metrics;
-        this.thread = Thread.ofPlatform()
-                .name("feed-" + source.region().getName())
-                .daemon()
-                .unstarted(this::run);
+        this.loop = new BackgroundLoop("feed-" + source.region().getName(), this::step);
     }
 
     ChangeFeed start() {
-        thread.start();
+        loop.start();
         return this;
     }
 
@@ -75,27 +74,19 @@ final class ChangeFeed implements AutoCloseable {
         return applyingBackfill;
     }
 
-    private void run() {
+    private void step() throws InterruptedException {
         try {
-            boolean needsBackfill = false;
-            while (!closed) {
-                try {
-                    replicateOnce(needsBackfill);
-                    needsBackfill = false;
-                } catch (RuntimeException | IOException e) {
-                    needsBackfill =
-                            e instanceof RegistryException refusal && refusal.code() == ErrorCode.LIMIT_EXCEEDED;
-                    recordFailure(e);
-                }
-                Thread.sleep(retryMs);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            replicateOnce();
+            needsBackfill = false;
+        } catch (RuntimeException | IOException e) {
+            needsBackfill = e instanceof RegistryException refusal && refusal.code() == ErrorCode.LIMIT_EXCEEDED;
+            recordFailure(e);
         }
+        Thread.sleep(retryMs);
     }
 
     private void recordFailure(Exception e) {
-        if (closed) {
+        if (loop.isClosed()) {
             return;
         }
         metrics.failures().inc();
@@ -112,12 +103,8 @@ final class ChangeFeed implements AutoCloseable {
         retryMs = Math.min(RETRY_MS_MAX, retryMs * 2);
     }
 
-    /**
-     * Replicates from the source until the stream ends, or runs one backfill.
-     *
-     * @param needsBackfill whether the next revision is too large for a log entry, which requires a backfill
-     */
-    private void replicateOnce(boolean needsBackfill) throws InterruptedException, IOException {
+    /** Replicates from the source until the stream ends, or runs one backfill. */
+    private void replicateOnce() throws InterruptedException, IOException {
         RegionState localState = regions.localState();
         if (localState.getRole() != RegionRole.REGION_ROLE_FOLLOWER
                 && localState.getRole() != RegionRole.REGION_ROLE_BACKFILLING) {
@@ -163,7 +150,7 @@ final class ChangeFeed implements AutoCloseable {
         ProposalWindow window = new ProposalWindow(log);
         try (BlockingWatch watch = watch(request)) {
             Deadline stallDeadline = Deadline.inMs(STALLED_MS);
-            while (!closed) {
+            while (!loop.isClosed()) {
                 long bytesBefore = watch.bytesReceived();
                 WatchSignal signal = watch.next(POLL_TIMEOUT);
                 window.throwIfFailed();
@@ -219,7 +206,6 @@ final class ChangeFeed implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        loop.close();
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.meshkit.client.CallSettings;
 import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.server.quorum.proposals.LeaderLog;
+import io.meshkit.server.runtime.lifecycle.BackgroundLoop;
 import io.meshkit.server.runtime.telemetry.Redaction;
 import io.meshkit.v1.CopyCredentialsRequest;
 import io.meshkit.v1.ListSharedCredentialsRequest;
@@ -29,24 +30,21 @@ final class CredentialFeed implements AutoCloseable {
     private final Regions regions;
     private final RegionLink source;
     private final LeaderLog log;
-    private final Thread thread;
-    private volatile boolean closed;
+    private final BackgroundLoop loop;
     private volatile String problem = "";
     private volatile boolean hasCopiedAll;
     private long sinceRevision;
+    private int failures;
 
     CredentialFeed(Regions regions, RegionLink source, LeaderLog log) {
         this.regions = regions;
         this.source = source;
         this.log = log;
-        this.thread = Thread.ofPlatform()
-                .name("credentials-" + source.region().getName())
-                .daemon()
-                .unstarted(this::run);
+        this.loop = new BackgroundLoop("credentials-" + source.region().getName(), this::step);
     }
 
     CredentialFeed start() {
-        thread.start();
+        loop.start();
         return this;
     }
 
@@ -60,35 +58,28 @@ final class CredentialFeed implements AutoCloseable {
         return hasCopiedAll;
     }
 
-    private void run() {
-        int failures = 0;
-        while (!closed) {
-            try {
-                // The source is the link to the other region; its last status poll shows whether that region is
-                // reachable.
-                if (source.lastResult().status().getReachable()) {
-                    copyAll();
-                }
-                failures = 0;
-                problem = "";
-            } catch (RuntimeException e) {
-                if (!closed && ++failures == FAILURES_TOLERATED + 1) {
-                    problem = regions.name() + " cannot copy the credentials of "
-                            + source.region().getName() + ": " + RegionLink.describe(e);
-                    LOG.warn(
-                            "Failed to copy the credentials of region {}; will retry: {}. Its new tokens,"
-                                    + " certificates and revocations do not apply in this region meanwhile. If this"
-                                    + " persists, run: omnirelay mesh replication status",
-                            source.region().getName(),
-                            Redaction.describe(e));
-                }
+    private void step() throws InterruptedException {
+        try {
+            // The source is the link to the other region; its last status poll shows whether that region is
+            // reachable.
+            if (source.lastResult().status().getReachable()) {
+                copyAll();
             }
-            try {
-                Thread.sleep(POLL_INTERVAL_MS);
-            } catch (InterruptedException e) {
-                return;
+            failures = 0;
+            problem = "";
+        } catch (RuntimeException e) {
+            if (!loop.isClosed() && ++failures == FAILURES_TOLERATED + 1) {
+                problem = regions.name() + " cannot copy the credentials of "
+                        + source.region().getName() + ": " + RegionLink.describe(e);
+                LOG.warn(
+                        "Failed to copy the credentials of region {}; will retry: {}. Its new tokens,"
+                                + " certificates and revocations do not apply in this region meanwhile. If this"
+                                + " persists, run: omnirelay mesh replication status",
+                        source.region().getName(),
+                        Redaction.describe(e));
             }
         }
+        Thread.sleep(POLL_INTERVAL_MS);
     }
 
     private void copyAll() {
@@ -96,7 +87,7 @@ final class CredentialFeed implements AutoCloseable {
         // Resume from the first page's revision: a page may change after it was copied, and the next poll must see
         // that.
         long revision = page.getRevision();
-        while (!page.getNextKey().isEmpty() && !closed) {
+        while (!page.getNextKey().isEmpty() && !loop.isClosed()) {
             page = copyPage(page.getNextKey());
         }
         sinceRevision = revision;
@@ -128,7 +119,6 @@ final class CredentialFeed implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        thread.interrupt();
+        loop.close();
     }
 }
