@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Checks an HTTP request's line and headers against the protocol and the {@link TransportLimits} before the request is
  * routed.
  */
-final class RequestChecks {
+public final class RequestChecks {
     private RequestChecks() {}
 
     /** Returns the first problem with the request line or headers, or null. */
@@ -91,7 +91,8 @@ final class RequestChecks {
         return pathStart < 0 ? "/" : uri.substring(pathStart);
     }
 
-    private static long headerBytes(HttpHeaders headers) {
+    /** Returns the size of the headers as HTTP/1.1 text. */
+    public static long headerBytes(HttpHeaders headers) {
         long bytes = 0;
         for (Map.Entry<String, String> header : headers) {
             // Headers are Latin-1 here, so a char is a byte. The 4 bytes are for ": " and CRLF.

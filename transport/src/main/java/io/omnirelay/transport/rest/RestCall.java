@@ -3,7 +3,6 @@ package io.omnirelay.transport.rest;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Attributes;
 import io.grpc.Context;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.SecurityLevel;
 import io.grpc.ServerMethodDefinition;
@@ -13,7 +12,6 @@ import io.meshkit.api.ErrorCode;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
-import io.omnirelay.transport.http.ConnectionInfo;
 import io.omnirelay.transport.http.Exchange;
 import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.AbstractCall;
@@ -60,16 +58,7 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
         this.pathVariables = pathVariables;
         this.bodyEncoding = bodyEncoding;
         this.reply = reply;
-        ConnectionInfo connection = exchange.head().connection();
-        Attributes.Builder builder = exchange.client()
-                .newAttributes()
-                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, connection.remote())
-                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, connection.local())
-                .set(NegotiatedTransport.KEY, negotiated);
-        if (connection.session() != null) {
-            builder.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, connection.session());
-        }
-        this.attributes = builder.build();
+        this.attributes = exchange.head().connection().callAttributes(exchange.client(), negotiated);
     }
 
     /** Starts the call, passing it the single request and the half-close that a gRPC client would send. */

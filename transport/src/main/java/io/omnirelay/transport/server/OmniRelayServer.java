@@ -362,7 +362,8 @@ public final class OmniRelayServer implements AutoCloseable {
                     limits,
                     pools,
                     restDispatcher,
-                    new GrpcBridge(httpsGrpcServices, limits, inFlight, pools, events, callExecutor));
+                    new GrpcBridge(
+                            GrpcBridge.methodsOf(httpsGrpcServices), limits, inFlight, pools, events, callExecutor));
             AltSvc altSvc = new AltSvc();
             EventLoops loops = new EventLoops();
             HttpsListener https = null;

@@ -58,9 +58,9 @@ public final class RestoreFile {
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return Optional.empty();
         }
+        Object problem;
         try {
-            String problem =
-                    findProblem(Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
+            problem = findProblem(Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
             if (problem == null) {
                 AccessFile principals = AccessFile.load(file);
                 if (principals.hasAdmin()) {
@@ -69,24 +69,16 @@ public final class RestoreFile {
                 }
                 problem = "it lists no principal with the scope mesh.admin";
             }
-            LOG.error(
-                    "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
-                            + " restored; fix the problem and create the file again",
-                    file,
-                    problem);
         } catch (ConfigException e) {
-            LOG.error(
-                    "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
-                            + " restored; fix the problem and create the file again",
-                    file,
-                    e.problems());
+            problem = e.problems();
         } catch (IOException e) {
-            LOG.error(
-                    "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
-                            + " restored; fix the problem and create the file again",
-                    file,
-                    e.toString());
+            problem = e.toString();
         }
+        LOG.error(
+                "Ignoring the access restore file {} and renaming it: {}. Admin access was not"
+                        + " restored; fix the problem and create the file again",
+                file,
+                problem);
         markRefused();
         return Optional.empty();
     }

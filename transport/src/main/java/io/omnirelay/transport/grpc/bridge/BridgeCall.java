@@ -4,7 +4,6 @@ import io.grpc.Attributes;
 import io.grpc.Codec;
 import io.grpc.Compressor;
 import io.grpc.Context;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.SecurityLevel;
 import io.grpc.ServerMethodDefinition;
@@ -16,7 +15,6 @@ import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
 import io.omnirelay.transport.grpc.wire.GrpcStatus;
 import io.omnirelay.transport.grpc.wire.MessageWriter;
-import io.omnirelay.transport.http.ConnectionInfo;
 import io.omnirelay.transport.internal.ResponseCompression;
 import io.omnirelay.transport.internal.call.AbstractCall;
 import java.util.List;
@@ -57,17 +55,7 @@ final class BridgeCall<Q, R> extends AbstractCall<Q, R> {
         super(method, context, executor, stream.input().requestMemory());
         this.stream = stream;
         this.requestHeaders = requestHeaders;
-        ConnectionInfo connection = stream.connection();
-        Attributes.Builder builder = stream.input()
-                .client()
-                .newAttributes()
-                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, connection.remote())
-                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, connection.local())
-                .set(NegotiatedTransport.KEY, stream.negotiated());
-        if (connection.session() != null) {
-            builder.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, connection.session());
-        }
-        this.attributes = builder.build();
+        this.attributes = stream.connection().callAttributes(stream.input().client(), stream.negotiated());
     }
 
     @Override

@@ -24,39 +24,28 @@ import org.jspecify.annotations.Nullable;
  * Serves gRPC on the HTTPS port, over HTTP/2 and HTTP/3, without grpc-java's own server. It recognizes a gRPC request
  * by its content type and creates a {@link GrpcStream} to handle it, and holds the methods and limits that all those
  * streams share. Thread-safe.
+ *
+ * @param methods the methods by their full names, with their interceptors already applied
+ * @param inFlight the limit on concurrent requests, which is shared with REST
+ * @param pools the memory budget for request messages
  */
-public final class GrpcBridge implements StreamProtocol {
-    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
-    private final TransportLimits limits;
-    private final InFlight inFlight;
-    private final ClientPools pools;
-    private final TransportEvents events;
-    private final Executor executor;
-
-    /**
-     * Creates a bridge.
-     *
-     * @param services the services, with their interceptors already applied
-     * @param inFlight the limit on concurrent requests, which is shared with REST
-     * @param pools the memory budgets for request messages
-     */
-    public GrpcBridge(
-            Collection<ServerServiceDefinition> services,
-            TransportLimits limits,
-            InFlight inFlight,
-            ClientPools pools,
-            TransportEvents events,
-            Executor executor) {
-        this.limits = limits;
-        this.inFlight = inFlight;
-        this.pools = pools;
-        this.events = events;
-        this.executor = executor;
+public record GrpcBridge(
+        Map<String, ServerMethodDefinition<?, ?>> methods,
+        TransportLimits limits,
+        InFlight inFlight,
+        ClientPools pools,
+        TransportEvents events,
+        Executor executor)
+        implements StreamProtocol {
+    /** Returns the methods of the services by their full names. */
+    public static Map<String, ServerMethodDefinition<?, ?>> methodsOf(Collection<ServerServiceDefinition> services) {
+        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 methods.put(method.getMethodDescriptor().getFullMethodName(), method);
             }
         }
+        return methods;
     }
 
     /** Returns true if the request is well-formed and has a gRPC content type. */
@@ -75,25 +64,5 @@ public final class GrpcBridge implements StreamProtocol {
     @Nullable
     ServerMethodDefinition<?, ?> findMethod(String path) {
         return path.startsWith("/") ? methods.get(path.substring(1)) : null;
-    }
-
-    TransportLimits limits() {
-        return limits;
-    }
-
-    InFlight inFlight() {
-        return inFlight;
-    }
-
-    ClientPools pools() {
-        return pools;
-    }
-
-    TransportEvents events() {
-        return events;
-    }
-
-    Executor executor() {
-        return executor;
     }
 }

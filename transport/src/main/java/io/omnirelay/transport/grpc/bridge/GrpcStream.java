@@ -34,11 +34,11 @@ import io.omnirelay.transport.grpc.wire.GrpcTimeout;
 import io.omnirelay.transport.grpc.wire.LoopQueue;
 import io.omnirelay.transport.http.ConnectionInfo;
 import io.omnirelay.transport.http.HttpErrors;
+import io.omnirelay.transport.http.RequestChecks;
 import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.CallStream;
 import io.omnirelay.transport.internal.call.ClientConnection;
 import io.omnirelay.transport.internal.call.StreamResets;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -144,7 +144,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
                     Status.INTERNAL.withDescription("gRPC requires the method POST, but got " + request.method()));
             return;
         }
-        if (headerBytes(request.headers()) > bridge.limits().headerBytesMax()) {
+        if (RequestChecks.headerBytes(request.headers()) > bridge.limits().headerBytesMax()) {
             // Released clients recognize an oversized message by "exceeds N bytes" (see Errors.codeOf).
             reject(
                     HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE,
@@ -182,15 +182,6 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
         // Queue the first onReady event, because a new stream is writable.
         bridgeCall.signalReady();
         input().start(bridgeCall, request.headers().get(GrpcHeaders.ENCODING));
-    }
-
-    /** Returns the size of the headers as HTTP/1.1 text, with four bytes of separators for each. */
-    private static long headerBytes(HttpHeaders headers) {
-        long bytes = 0;
-        for (Map.Entry<String, String> header : headers) {
-            bytes += header.getKey().length() + header.getValue().length() + 4L;
-        }
-        return bytes;
     }
 
     private void onContent(HttpContent content) {
