@@ -92,7 +92,7 @@ class DamagedCopyTest {
         Path fetched =
                 installer.fetch(List.of(DAMAGED, SOUND), AppliedRow.NONE, 5).directory();
         try (RocksDbStore store = RocksDbStore.open(fetched, TABLES)) {
-            store.verify();
+            store.verify(_ -> {});
             assertThat(AppliedRow.read(store).index()).isEqualTo(7);
         }
 

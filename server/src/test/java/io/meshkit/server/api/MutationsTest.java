@@ -77,7 +77,7 @@ class MutationsTest {
     private final Mutations mutations = new Mutations(
             replica,
             queue,
-            new LeaderProposals(replica, leader, retry, new LeaderLog(replica, disk)),
+            new LeaderProposals(replica, leader, retry, new LeaderLog(replica, disk, () -> {})),
             new ReadBarrier(replica, leader, retry),
             () -> "made-" + idsMade.incrementAndGet(),
             2_000,

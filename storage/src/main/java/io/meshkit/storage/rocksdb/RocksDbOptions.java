@@ -39,15 +39,6 @@ public record RocksDbOptions(
         return new RocksDbOptions(64 * MIB, 32 * MIB, 512, 2, Duration.ofSeconds(5));
     }
 
-    public RocksDbOptions withMemory(long newBlockCacheBytes, long newWriteBufferBytesMax) {
-        return new RocksDbOptions(
-                newBlockCacheBytes, newWriteBufferBytesMax, openFilesMax, backgroundJobs, closeWaitMax);
-    }
-
-    public RocksDbOptions withCloseWaitMax(Duration newCloseWaitMax) {
-        return new RocksDbOptions(blockCacheBytes, writeBufferBytesMax, openFilesMax, backgroundJobs, newCloseWaitMax);
-    }
-
     private static void requireAtLeast(String name, long value, long minimum) {
         if (value < minimum) {
             throw new IllegalArgumentException(name + " must be at least " + minimum + ": " + value);

@@ -209,11 +209,6 @@ public final class RocksDbStore implements OrderedStore {
         }
     }
 
-    /** As {@link #verify(LongConsumer)}, at full speed. */
-    public void verify() {
-        verify(bytes -> {});
-    }
-
     /**
      * Verifies the checksums of all files. A concurrent {@link #close()} does not wait for the verification, which then
      * throws IllegalStateException.

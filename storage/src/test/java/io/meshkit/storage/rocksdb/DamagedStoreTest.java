@@ -97,7 +97,7 @@ class DamagedStoreTest {
             // The manifest holds the first and last key of each file.
             store.write(new WriteBatch().put(A, new byte[40_000], of("v")));
             store.flush();
-            store.verify();
+            store.verify(_ -> {});
         }
 
         assertThat(Files.size(file("MANIFEST"))).isGreaterThan(80_000);
@@ -112,7 +112,7 @@ class DamagedStoreTest {
             fill(store);
             file = file(name);
             Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) / 2));
-            assertNames(file, store::verify);
+            assertNames(file, () -> store.verify(_ -> {}));
         }
         assertNames(file, this::open);
         Files.delete(file);
@@ -139,11 +139,11 @@ class DamagedStoreTest {
 
             for (int offset = 0; offset < Files.size(file); offset += 1 + random.nextInt(20)) {
                 flip(file, offset, 0xff);
-                assertNames(file, store::verify);
+                assertNames(file, () -> store.verify(_ -> {}));
                 flip(file, offset, 0xff);
             }
 
-            store.verify();
+            store.verify(_ -> {});
         }
     }
 
@@ -168,10 +168,10 @@ class DamagedStoreTest {
 
         try (RocksDbStore store = open()) {
             assertThat(TableFile.listLive(store.database).getFirst().crc()).isEmpty();
-            store.verify();
+            store.verify(_ -> {});
             for (int offset = 0; offset < Files.size(file); offset += 1 + random.nextInt(20)) {
                 flip(file, offset, 0xff);
-                assertNames(file, store::verify);
+                assertNames(file, () -> store.verify(_ -> {}));
                 flip(file, offset, 0xff);
             }
         }
@@ -203,7 +203,7 @@ class DamagedStoreTest {
             Files.delete(file);
 
             assertNames(file, () -> store.checkpoint(db.resolveSibling("checkpoint")));
-            assertNames(file, store::verify);
+            assertNames(file, () -> store.verify(_ -> {}));
         }
     }
 
@@ -280,7 +280,7 @@ class DamagedStoreTest {
 
     private void assertSound() {
         try (RocksDbStore store = open()) {
-            store.verify();
+            store.verify(_ -> {});
             assertThat(rows(store, A)).hasSize(2 * ROWS);
         }
     }

@@ -11,6 +11,7 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;
 import io.meshkit.storage.WriteBatch;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 
@@ -26,7 +27,7 @@ final class KillWriter {
     private static final byte[] COUNTER = of("");
 
     /** The smallest buffer, so that RocksDB also flushes by itself all the time. */
-    static final RocksDbOptions OPTIONS = RocksDbOptions.defaults().withMemory(1 << 20, 64 << 10);
+    static final RocksDbOptions OPTIONS = new RocksDbOptions(1 << 20, 64 << 10, 512, 2, Duration.ofSeconds(5));
 
     private KillWriter() {}
 

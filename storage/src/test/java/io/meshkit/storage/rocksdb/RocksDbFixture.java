@@ -14,8 +14,7 @@ import org.rocksdb.RocksDBException;
 
 public final class RocksDbFixture implements StoreFixture {
     /** Small, so that much is going on. */
-    public static final RocksDbOptions OPTIONS =
-            RocksDbOptions.defaults().withMemory(8 << 20, 4 << 20).withCloseWaitMax(Duration.ofMillis(50));
+    public static final RocksDbOptions OPTIONS = new RocksDbOptions(8 << 20, 4 << 20, 512, 2, Duration.ofMillis(50));
 
     private record Opened(RocksDbStore store, Path directory) {}
 

@@ -250,7 +250,7 @@ class RocksDbStoreTest {
                     () -> store.get(A, of("key-000")),
                     () -> rows(store, A),
                     () -> rows(store.scanDescending(A, Keys.EMPTY, null)),
-                    store::verify);
+                    () -> store.verify(_ -> {}));
             for (Runnable read : reads) {
                 assertThatThrownBy(read::run)
                         .isInstanceOf(StorageException.class)
@@ -311,7 +311,7 @@ class RocksDbStoreTest {
         }
         DurableFiles.deleteTree(checkpoint);
         try (RocksDbStore store = RocksDbStore.open(target, TABLES, OPTIONS)) {
-            store.verify();
+            store.verify(_ -> {});
             assertThat(rows(store, A)).hasSize(500);
         }
     }
@@ -332,8 +332,8 @@ class RocksDbStoreTest {
 
     @Test
     void close_openSnapshot_waitsForItAndRefusesNewReads() throws Exception {
-        RocksDbStore store =
-                RocksDbStore.open(root.resolve("db"), TABLES, OPTIONS.withCloseWaitMax(Duration.ofMinutes(1)));
+        RocksDbOptions patient = new RocksDbOptions(8 << 20, 4 << 20, 512, 2, Duration.ofMinutes(1));
+        RocksDbStore store = RocksDbStore.open(root.resolve("db"), TABLES, patient);
         store.write(new WriteBatch().put(A, of("k"), of("v")));
         StoreSnapshot snapshot = store.snapshot();
         Thread closer = Thread.ofPlatform().start(store::close);
@@ -359,11 +359,13 @@ class RocksDbStoreTest {
 
     @Test
     void options_outOfRange_areRefused() {
-        RocksDbOptions defaults = RocksDbOptions.defaults();
+        assertThatThrownBy(() -> withMemory(1, 1)).hasMessageContaining("blockCacheBytes");
+        assertThatThrownBy(() -> withMemory(1 << 20, 1)).hasMessageContaining("writeBufferBytesMax");
+        assertThatThrownBy(() -> withMemory(1 << 20, 2 << 20)).hasMessageContaining("at most");
+    }
 
-        assertThatThrownBy(() -> defaults.withMemory(1, 1)).hasMessageContaining("blockCacheBytes");
-        assertThatThrownBy(() -> defaults.withMemory(1 << 20, 1)).hasMessageContaining("writeBufferBytesMax");
-        assertThatThrownBy(() -> defaults.withMemory(1 << 20, 2 << 20)).hasMessageContaining("at most");
+    private static RocksDbOptions withMemory(long blockCacheBytes, long writeBufferBytesMax) {
+        return new RocksDbOptions(blockCacheBytes, writeBufferBytesMax, 512, 2, Duration.ZERO);
     }
 
     private void fill() {

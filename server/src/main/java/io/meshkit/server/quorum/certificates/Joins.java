@@ -49,7 +49,7 @@ public record Joins(
         Issuer issuer,
         MemberAuthority memberAuthority,
         TrustFile serverTrust,
-        Attestor attestor,
+        PossessionAttestor attestor,
         Supplier<List<NodeEndpoint>> endpoints,
         JoinRateLimiter rateLimiter) {
     /** Limit of a certificate request, in bytes. */

@@ -7,12 +7,17 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * The default {@link Attestor} for workloads that exchange a join token for a certificate. It verifies a signature
+ * Verifies the attestation that a workload sends when it exchanges a join token for a certificate. It is a signature
  * which proves that the caller holds the requested certificate's private key, and that the request was made for this
  * quorum and this token. The facts that it returns are the workload's own unverified claims.
  */
-public record PossessionAttestor(String quorumId) implements Attestor {
-    @Override
+public record PossessionAttestor(String quorumId) {
+    /**
+     * Verifies the request's attestation, and returns its facts.
+     *
+     * @param tokenId the id of the authenticated join token
+     * @throws io.meshkit.api.RegistryException if the proof is invalid
+     */
     public Map<String, String> attest(JoinRequest request, SigningRequest signingRequest, String tokenId) {
         byte[] message = PossessionProof.ofJoin(
                 quorumId, tokenId, request.getSpiffeId(), HexFormat.of().formatHex(signingRequest.publicKeySha256()));

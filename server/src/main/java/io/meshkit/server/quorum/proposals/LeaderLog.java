@@ -16,11 +16,6 @@ import java.util.concurrent.CompletableFuture;
  * @param regionGate throws while this node cannot tell whether its region is still the primary
  */
 public record LeaderLog(Replica replica, DiskGate disk, Runnable regionGate) {
-    /** Creates an instance for a quorum without cross-region replication. */
-    public LeaderLog(Replica replica, DiskGate disk) {
-        this(replica, disk, () -> {});
-    }
-
     /**
      * Runs the checks, and calls {@link Replica#propose(Command, long, long)}.
      *

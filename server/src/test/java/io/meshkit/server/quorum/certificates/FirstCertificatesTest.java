@@ -82,7 +82,7 @@ class FirstCertificatesTest {
                         replica,
                         null,
                         new LeaderRetry(replica, new LeaderEvents(replica), () -> 100),
-                        new LeaderLog(replica, new DiskGate("node-1", () -> 1_000, new Counter()))));
+                        new LeaderLog(replica, new DiskGate("node-1", () -> 1_000, new Counter()), () -> {})));
         certificate = new MemberCertificateRenewer(
                 config,
                 replica,

@@ -105,7 +105,7 @@ class MemberCertificateRenewerTest {
                         replica,
                         null,
                         new LeaderRetry(replica, new LeaderEvents(replica), () -> 100),
-                        new LeaderLog(replica, new DiskGate("node-1", () -> 1_000, new Counter()))));
+                        new LeaderLog(replica, new DiskGate("node-1", () -> 1_000, new Counter()), () -> {})));
         certificate = start();
         clockMs = 2_000;
     }

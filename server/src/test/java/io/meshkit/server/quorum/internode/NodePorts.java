@@ -57,7 +57,7 @@ final class NodePorts {
                         List::of,
                         Optional::empty,
                         CheckedClock.of(NodeClock.system())),
-                new LeaderLog(replica, disk),
+                new LeaderLog(replica, disk, () -> {}),
                 () -> config.get(LimitsSettings.CHECKPOINT_BYTES_PER_SECOND),
                 services,
                 Tracing.OFF,

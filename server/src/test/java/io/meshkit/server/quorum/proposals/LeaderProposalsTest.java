@@ -26,7 +26,7 @@ class LeaderProposalsTest {
             replica,
             leader,
             new LeaderRetry(replica, new LeaderEvents(replica), () -> 500),
-            new LeaderLog(replica, new DiskGate("node-1", () -> 1_000, new Counter())));
+            new LeaderLog(replica, new DiskGate("node-1", () -> 1_000, new Counter()), () -> {}));
 
     @Test
     void leader_letsACommandLingerOnlyOnRequest() {
