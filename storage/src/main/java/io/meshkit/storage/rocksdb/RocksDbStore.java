@@ -146,14 +146,7 @@ public final class RocksDbStore implements OrderedStore {
 
     @Override
     public void flush() {
-        refCount.acquire();
-        try {
-            database.flush();
-        } catch (RocksDBException e) {
-            throw RocksDbErrors.toStorageException("flush", database.directory, e);
-        } finally {
-            refCount.release();
-        }
+        run("flush", database::flush);
     }
 
     @Override
@@ -178,16 +171,7 @@ public final class RocksDbStore implements OrderedStore {
 
     @Override
     public void eraseOldValues(long request) {
-        refCount.acquire();
-        try {
-            erasure.run(request, readers);
-        } catch (RocksDBException e) {
-            throw RocksDbErrors.toStorageException("compact", database.directory, e);
-        } catch (IOException e) {
-            throw RocksDbErrors.toStorageException("compact", database.directory, e);
-        } finally {
-            refCount.release();
-        }
+        run("compact", () -> erasure.run(request, readers));
     }
 
     @Override
@@ -197,16 +181,7 @@ public final class RocksDbStore implements OrderedStore {
 
     @Override
     public long compactionBytes() {
-        refCount.acquire();
-        try {
-            return CompactionSpace.estimateBytes(database, options.backgroundJobs());
-        } catch (RocksDBException e) {
-            throw RocksDbErrors.toStorageException("list the files of", database.directory, e);
-        } catch (IOException e) {
-            throw RocksDbErrors.toStorageException("list the files of", database.directory, e);
-        } finally {
-            refCount.release();
-        }
+        return call("list the files of", () -> CompactionSpace.estimateBytes(database, options.backgroundJobs()));
     }
 
     /**
@@ -218,7 +193,7 @@ public final class RocksDbStore implements OrderedStore {
     @Override
     public void verify(LongConsumer bytesRead) {
         try {
-            bytesRead.accept(verifyManifest());
+            bytesRead.accept(call("verify", database::verifyManifest));
             for (TableFile file : liveFiles()) {
                 verify(file, bytesRead);
             }
@@ -241,24 +216,37 @@ public final class RocksDbStore implements OrderedStore {
         }
     }
 
-    private long verifyManifest() throws IOException {
+    private List<TableFile> liveFiles() {
+        return call("list the files of", () -> TableFile.listLive(database));
+    }
+
+    private interface Query<T> {
+        T get() throws RocksDBException, IOException;
+    }
+
+    private interface Task {
+        void run() throws RocksDBException, IOException;
+    }
+
+    /** Keeps the database open during the query. The action is the verb in the message of a failure. */
+    private <T> T call(String action, Query<T> query) {
         refCount.acquire();
         try {
-            return database.verifyManifest();
+            return query.get();
         } catch (RocksDBException e) {
-            throw RocksDbErrors.toStorageException("verify", database.directory, e);
+            throw RocksDbErrors.toStorageException(action, database.directory, e);
+        } catch (IOException e) {
+            throw RocksDbErrors.toStorageException(action, database.directory, e);
         } finally {
             refCount.release();
         }
     }
 
-    private List<TableFile> liveFiles() {
-        refCount.acquire();
-        try {
-            return TableFile.listLive(database);
-        } finally {
-            refCount.release();
-        }
+    private void run(String action, Task task) {
+        var unused = call(action, () -> {
+            task.run();
+            return true;
+        });
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.meshkit.server.quorum.members;
 
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ChangeMembersRequest;
 import io.meshkit.internal.v1.FinalizeRequest;
@@ -17,6 +18,7 @@ import io.meshkit.v1.FinalizeUpgradeRequest;
 import io.meshkit.v1.ListQuorumMembersRequest;
 import io.meshkit.v1.RemoveQuorumMemberRequest;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
+import java.util.function.BiFunction;
 
 /**
  * Handles the client RPCs that list, add, remove and replace Raft members, and that finalize a rolling upgrade. Any
@@ -76,27 +78,20 @@ public record MemberRpcHandlers(
                 .setPrincipal(principal)
                 .setRequest(clientRequest)
                 .build();
-        return retry.run(
-                deadline,
-                attempt -> attempt.leader().equals(replica.self())
-                        ? upgrades.finalizeUpgrade(request, deadline)
-                        : attempt.await(calls.call(
-                                attempt.leader(),
-                                MemberNodeServiceGrpc.getFinishUpgradeMethod(),
-                                request,
-                                deadline.remainingMs())));
+        return onLeader(MemberNodeServiceGrpc.getFinishUpgradeMethod(), request, upgrades::finalizeUpgrade, deadline);
     }
 
     private Message change(ChangeMembersRequest.Builder change, Deadline deadline) {
-        ChangeMembersRequest request = change.build();
+        return onLeader(MemberNodeServiceGrpc.getChangeMethod(), change.build(), membershipHandler::change, deadline);
+    }
+
+    /** Handles the request here if this node leads, and otherwise calls the method on the leader. */
+    private <Q extends Message, R extends Message> R onLeader(
+            MethodDescriptor<Q, R> method, Q request, BiFunction<Q, Deadline, R> handler, Deadline deadline) {
         return retry.run(
                 deadline,
                 attempt -> attempt.leader().equals(replica.self())
-                        ? membershipHandler.change(request, deadline)
-                        : attempt.await(calls.call(
-                                attempt.leader(),
-                                MemberNodeServiceGrpc.getChangeMethod(),
-                                request,
-                                deadline.remainingMs())));
+                        ? handler.apply(request, deadline)
+                        : attempt.await(calls.call(attempt.leader(), method, request, deadline.remainingMs())));
     }
 }
