@@ -19,19 +19,14 @@ public record Http3Options(
         int resetsMax,
         int retryTokenSeconds,
         CongestionControl congestionControl) {
-    private static final Http3Options DEFAULTS = new Http3Options(true, 256 << 10, 4 << 20, 10_000, 10);
+    private static final Http3Options DEFAULTS =
+            new Http3Options(true, 256 << 10, 4 << 20, 10_000, 10, CongestionControl.BBR);
 
     public enum CongestionControl {
         /** Slows down at each lost packet. */
         CUBIC,
         /** Follows the measured bandwidth, and is therefore faster where packets are lost at random. */
         BBR
-    }
-
-    /** Creates options with the default congestion control. */
-    public Http3Options(
-            boolean enabled, int streamWindowBytes, int connectionWindowBytes, int resetsMax, int retryTokenSeconds) {
-        this(enabled, streamWindowBytes, connectionWindowBytes, resetsMax, retryTokenSeconds, CongestionControl.BBR);
     }
 
     public Http3Options {
@@ -52,7 +47,8 @@ public record Http3Options(
                 DEFAULTS.streamWindowBytes,
                 DEFAULTS.connectionWindowBytes,
                 DEFAULTS.resetsMax,
-                DEFAULTS.retryTokenSeconds);
+                DEFAULTS.retryTokenSeconds,
+                DEFAULTS.congestionControl);
     }
 
     private static void checkRange(String name, int value, int min, int max) {

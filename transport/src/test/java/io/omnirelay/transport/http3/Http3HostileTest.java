@@ -28,7 +28,8 @@ class Http3HostileTest {
                 defaults.streamWindowBytes(),
                 defaults.connectionWindowBytes(),
                 resetsMax,
-                defaults.retryTokenSeconds());
+                defaults.retryTokenSeconds(),
+                defaults.congestionControl());
         return new InteropFixture(TransportLimits.defaults(), options, 0);
     }
 
