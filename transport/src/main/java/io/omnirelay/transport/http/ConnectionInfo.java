@@ -2,8 +2,8 @@ package io.omnirelay.transport.http;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.NegotiatedTransport;
+import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.internal.call.ClientConnection;
 import java.net.SocketAddress;
 import javax.net.ssl.SSLSession;

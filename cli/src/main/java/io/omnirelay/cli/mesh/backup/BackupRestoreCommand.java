@@ -4,16 +4,16 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
-import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.domain.config.ConfigPurgeKind;
+import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.CountAuditRequest;
-import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RestoreBegin;
 import io.meshkit.v1.RestoreResponse;
 import io.meshkit.v1.SnapshotServiceGrpc;
@@ -42,8 +42,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -301,9 +301,11 @@ public final class BackupRestoreCommand implements Callable<Integer> {
             ConfigDocument config = record.getConfig();
             ConfigPurge purge = purges.getOrDefault(config.getName(), ConfigPurge.getDefaultInstance());
             boolean hasPurgedCandidate = ConfigReleases.isRunning(config.getRelease())
-                    && ConfigPurgeKind.covers(purge, config.getRelease().getCandidate().getModRevision());
+                    && ConfigPurgeKind.covers(
+                            purge, config.getRelease().getCandidate().getModRevision());
             if (hasPurgedCandidate
-                    || ConfigPurgeKind.covers(purge, ConfigReleases.current(config).getMeta().getModRevision())) {
+                    || ConfigPurgeKind.covers(
+                            purge, ConfigReleases.current(config).getMeta().getModRevision())) {
                 throw RegistryException.precondition(
                         "nothing was restored, because the backup has a purged version of config " + config.getName(),
                         "Restore a later backup. Or add --restore-purged, and then replace and purge the version again.");
@@ -319,7 +321,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
                         AuditServiceGrpc.getCountAuditMethod(),
                         CountAuditRequest.getDefaultInstance(),
                         new CallSettings(session.settings().deadline(), null, false));
-        try (RecordScan.Records records = new RecordScan(session, parent.mesh.global().node()).open(kinds)) {
+        try (RecordScan.Records records =
+                new RecordScan(session, parent.mesh.global().node()).open(kinds)) {
             records.forEach(consumer);
         }
     }

@@ -13,7 +13,6 @@ import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.GetConfigResponse;
 import io.meshkit.v1.GetConfigStatusRequest;
 import io.meshkit.v1.GetConfigVersionResponse;
-import io.meshkit.v1.ListConfigHistoryRequest;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PromoteConfigRequest;
 import io.omnirelay.cli.common.IgnoredOptions;

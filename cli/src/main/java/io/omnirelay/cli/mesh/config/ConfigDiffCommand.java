@@ -4,9 +4,7 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.ConfigVersion;
-import io.meshkit.v1.ListConfigHistoryRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.input.OptionValues;
@@ -93,8 +91,7 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                 return compareWithSource(documents);
             }
             if (file == null && revisions.isEmpty()) {
-                List<ConfigVersion> history = documents.history(name)
-                        .getVersionsList();
+                List<ConfigVersion> history = documents.history(name).getVersionsList();
                 // The history is newest first. An aborted candidate was never current, so nothing is compared with it.
                 List<ConfigVersion> changes = Stream.concat(
                                 history.stream().limit(1),

@@ -4,7 +4,6 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.config.ConfigPurgeKind;
 import io.meshkit.v1.ConfigServiceGrpc;
-import io.meshkit.v1.ListConfigHistoryRequest;
 import io.meshkit.v1.ListConfigHistoryResponse;
 import io.meshkit.v1.PurgeConfigRequest;
 import io.meshkit.v1.PurgeConfigResponse;

@@ -161,7 +161,9 @@ class ApprovalReviewsTest {
         }
 
         assertThat(list(CHIEF)).hasSizeBetween(10, 24);
-        assertThat(reviews(CHIEF).list(ReviewApprovalsRequest.getDefaultInstance()).getHasMore())
+        assertThat(reviews(CHIEF)
+                        .list(ReviewApprovalsRequest.getDefaultInstance())
+                        .getHasMore())
                 .as("without the changes, which cost as much to work out")
                 .isTrue();
     }

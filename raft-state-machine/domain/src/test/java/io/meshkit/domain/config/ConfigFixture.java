@@ -102,7 +102,11 @@ abstract class ConfigFixture {
 
     ListConfigHistoryResponse history() {
         return registry.query(
-                ListConfigHistoryRequest.newBuilder().setName("app").setWithCandidates(true).build(), ListConfigHistoryResponse.class);
+                ListConfigHistoryRequest.newBuilder()
+                        .setName("app")
+                        .setWithCandidates(true)
+                        .build(),
+                ListConfigHistoryResponse.class);
     }
 
     static GetConfigVersionRequest version(long revision) {

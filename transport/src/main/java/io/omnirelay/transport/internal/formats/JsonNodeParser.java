@@ -37,7 +37,10 @@ import org.yaml.snakeyaml.nodes.Tag;
  * @param limits null if the text is our own, and may have any size
  */
 public record JsonNodeParser(
-        JsonParser json, Set<String> streamedLists, BiConsumer<String, Node> sink, @Nullable LimitingReader limits) {
+        JsonParser json,
+        Set<String> streamedLists,
+        BiConsumer<String, Node> sink,
+        @Nullable LimitingReader limits) {
     /** Numbers with a larger exponent keep it, because their plain decimal form would be too long. */
     private static final int EXPONENT_MAX = 400;
 
