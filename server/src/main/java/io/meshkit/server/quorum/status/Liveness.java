@@ -12,7 +12,10 @@ final class Liveness {
     /** Far longer than any entry takes to apply. */
     static final long STUCK_MS = 30_000;
 
-    private long stalledAtIndex = -1;
+    /** Not -1, which is the applied index of an empty log. */
+    private static final long NOT_STALLED = Long.MIN_VALUE;
+
+    private long stalledAtIndex = NOT_STALLED;
     private long stalledSinceNanos;
 
     /**
@@ -22,7 +25,7 @@ final class Liveness {
     synchronized boolean isAlive(ReplicaStatus status, long nowNanos) {
         boolean isBehind = status.role().equals("leader") && status.appliedIndex() < status.committedIndex();
         if (!isBehind) {
-            stalledAtIndex = -1;
+            stalledAtIndex = NOT_STALLED;
             return true;
         }
         if (stalledAtIndex != status.appliedIndex()) {

@@ -23,6 +23,12 @@ class LivenessTest {
     }
 
     @Test
+    void leaderOfANewQuorum_getsTheSameTimeForItsFirstEntry() {
+        assertThat(isAlive("leader", 0, -1, 1_000)).isTrue();
+        assertThat(isAlive("leader", 0, -1, 1_030)).isFalse();
+    }
+
+    @Test
     void whoHadNothingToApply_isAlive() {
         assertThat(isAlive("leader", 7, 7, 0)).isTrue();
         assertThat(isAlive("leader", 8, 7, 100)).isTrue();
