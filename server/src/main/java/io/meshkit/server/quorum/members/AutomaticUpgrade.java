@@ -40,6 +40,9 @@ public final class AutomaticUpgrade implements AutoCloseable {
 
     private volatile Optional<RegistryException> obstacle = Optional.empty();
 
+    /** The level never decreases. Every call asks for it, and must not fail here if the store becomes unreadable. */
+    private volatile boolean isDone;
+
     /** Creates the task without starting it. */
     public AutomaticUpgrade(Replica replica, String clusterId, Upgrades upgrades, MemberCalls calls) {
         this.replica = replica;
@@ -54,7 +57,10 @@ public final class AutomaticUpgrade implements AutoCloseable {
     }
 
     public boolean isDone() {
-        return replica.featureLevel() >= FeatureLevel.OLDEST_SERVED;
+        if (!isDone && replica.featureLevel() >= FeatureLevel.OLDEST_SERVED) {
+            isDone = true;
+        }
+        return isDone;
     }
 
     /** Returns what keeps the quorum from raising its level, if anything does. */
