@@ -27,6 +27,7 @@ final class CommonOptions {
     private static final String OUTPUT = "--output";
     private static final String SHORT_OUTPUT = "-o";
     private static final String NO_HEADERS = "--no-headers";
+    private static final String CONSISTENCY = "--consistency";
 
     private CommonOptions() {}
 
@@ -109,6 +110,13 @@ final class CommonOptions {
                 .distinct()
                 .forEach(option ->
                         streams.err().println("note: " + option + " has no effect on " + command.qualifiedName()));
+        if (ignoredNames.contains(CONSISTENCY)) {
+            // A command that reads before it writes must not act on a stale read.
+            path.stream()
+                    .map(level -> level.getParseResult().matchedOption(CONSISTENCY))
+                    .filter(Objects::nonNull)
+                    .forEach(option -> option.setValue(null));
+        }
         if (!ignoredNames.contains(OUTPUT)) {
             path.stream()
                     .flatMap(level -> level.getCommandSpec().mixins().values().stream())
