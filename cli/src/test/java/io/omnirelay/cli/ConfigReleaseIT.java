@@ -6,8 +6,10 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.testing.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +69,12 @@ class ConfigReleaseIT {
                     found.add(file);
                 }
             }
+        } catch (NoSuchFileException | UncheckedIOException e) {
+            if (!(e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)) {
+                throw e;
+            }
+            // A node has removed a file meanwhile.
+            return filesWith(directory, text);
         }
         return found;
     }

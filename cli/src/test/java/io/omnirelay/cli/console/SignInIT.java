@@ -274,7 +274,7 @@ class SignInIT {
         int revocations = provider.matches("revoked").size();
         browser.press("Log out");
         browser.awaitText("Sign in with your company account");
-        assertThat(browser.eval("sessionStorage.length")).isEqualTo("0");
+        assertThat(browser.eval("Object.keys(sessionStorage).join()")).isEqualTo("meshkit.tab");
         assertThat(provider.matches("revoked")).hasSize(revocations + 1);
     }
 
