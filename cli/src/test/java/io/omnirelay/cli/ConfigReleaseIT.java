@@ -79,6 +79,12 @@ class ConfigReleaseIT {
         return found;
     }
 
+    private static long erasedNodes(Path quorum) throws IOException {
+        return filesWith(quorum, "Removed purged content").stream()
+                .filter(file -> file.endsWith("console.log"))
+                .count();
+    }
+
     @Test
     void purgedValue_leavesTheFilesOfAllNodes_alsoOfOneThatWasDown() throws Exception {
         String secret = "8fK2qLx7Zp3WvN5t";
@@ -92,9 +98,9 @@ class ConfigReleaseIT {
         killLeader();
 
         config("purge db --all --reason leak --yes");
-        Await.until(() -> filesWith(quorum, "Removed purged content").size() == 2);
+        Await.until(() -> erasedNodes(quorum) == 2);
         cli.ok("quorum", "up", "--wait", "180");
-        Await.until(() -> filesWith(quorum, "Removed purged content").size() == 3);
+        Await.until(() -> erasedNodes(quorum) == 3);
 
         assertThat(filesWith(quorum, secret)).isEmpty();
         assertThat(cli.ok("mesh", "audit", "verify")).contains("content was purged from 2");
