@@ -61,7 +61,7 @@
 
   <properties>
     <!-- The version of everything that is built here. Change it with .ci/release/set-version, which also updates samples and docs. -->
-    <revision>0.7.0-SNAPSHOT</revision>
+    <revision>0.8.0-SNAPSHOT</revision>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>

@@ -1,7 +1,7 @@
 # A quorum to inject faults into, and an agent that probes it; docs/operations/chaos.md says how to use it. For testing only: every container
 # has all keys.
 x-image: &image
-  image: ${MESHKIT_IMAGE:-meshkit-registry:0.7.0-SNAPSHOT}
+  image: ${MESHKIT_IMAGE:-meshkit-registry:0.8.0-SNAPSHOT}
   volumes: ["data:/var/lib/meshkit-registry", ".:/etc/chaos:ro"]
 
 x-node: &node

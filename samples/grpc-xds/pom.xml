@@ -34,14 +34,14 @@
     <dependency>
       <groupId>io.meshkit</groupId>
       <artifactId>meshkit-grpc-xds</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <scope>runtime</scope>
     </dependency>
     <!-- The instances register with this. -->
     <dependency>
       <groupId>io.meshkit</groupId>
       <artifactId>meshkit-client-sdk</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

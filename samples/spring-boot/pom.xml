@@ -36,7 +36,7 @@
     <dependency>
       <groupId>io.meshkit</groupId>
       <artifactId>meshkit-spring-boot-starter</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <exclusions>
         <exclusion>
           <groupId>io.meshkit</groupId>
@@ -48,7 +48,7 @@
     <dependency>
       <groupId>io.meshkit</groupId>
       <artifactId>meshkit-client-sdk-shaded</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>

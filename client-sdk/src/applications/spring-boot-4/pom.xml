@@ -25,7 +25,7 @@
     <dependency>
       <groupId>io.meshkit</groupId>
       <artifactId>meshkit-client-sdk</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 </project>

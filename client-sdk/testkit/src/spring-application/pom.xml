@@ -28,7 +28,7 @@
       <dependency>
         <groupId>io.meshkit</groupId>
         <artifactId>meshkit-bom</artifactId>
-        <version>0.7.0-SNAPSHOT</version>
+        <version>0.8.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
