@@ -70,13 +70,15 @@ private_network() {
 
 offline() { nsenter --net="$work/network" "$@"; }
 
-# Sets $kept to an archive of the smallest Debian 12 with these packages; it is kept in .ci/target for the next time.
+# Sets $kept to an archive of the smallest Debian 12 with these packages; it is kept for the next time.
 debian_archive() {
-    kept=.ci/target/debian-12${1:+-$1}.tar
+    . .ci/checks/cache.sh
+    kept=$cache/debian-12${1:+-$1}.tar
     if [ ! -f "$kept" ]; then
-        mkdir -p .ci/target
-        mmdebstrap --quiet --variant=essential --include="passwd,libstdc++6${1:+,$1}" --dpkgopt=force-unsafe-io bookworm >"$kept.new"
-        mv "$kept.new" "$kept"
+        local partial
+        partial=$(mktemp "$kept.XXXXXX")
+        mmdebstrap --quiet --variant=essential --include="passwd,libstdc++6${1:+,$1}" --dpkgopt=force-unsafe-io bookworm >"$partial"
+        mv "$partial" "$kept"
     fi
 }
 
