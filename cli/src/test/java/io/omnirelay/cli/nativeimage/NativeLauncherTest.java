@@ -70,6 +70,15 @@ class NativeLauncherTest {
         assertThat(shell(command)).isEqualTo("jvm");
     }
 
+    /** Health checks trust these CAs, and so do the programs that a command starts. */
+    @Test
+    void binary_getsTheCallersCertificateFile() throws IOException {
+        write("native/omnirelay", "#!/bin/sh\necho \"${SSL_CERT_FILE-unset}\"\n");
+
+        assertThat(shell("SSL_CERT_FILE=/company.pem omnirelay mesh agent")).isEqualTo("/company.pem");
+        assertThat(shell("unset SSL_CERT_FILE; omnirelay mesh agent")).isEqualTo("unset");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"lib/omnirelay-cli.jar", "lib/netty-2.jar"})
     void binaryOfOtherJars_isNotUsed(String jar) throws IOException {
