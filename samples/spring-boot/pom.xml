@@ -7,8 +7,8 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <!-- Spring Boot 4 also works, with the Spring Cloud that belongs to it. -->
-    <version>3.5.16</version>
+    <!-- Spring Boot 3.5 also works, with the Spring Cloud that belongs to it. -->
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -17,7 +17,7 @@
   <version>1</version>
 
   <properties>
-    <spring-cloud.version>2025.0.3</spring-cloud.version>
+    <spring-cloud.version>2026.0.1</spring-cloud.version>
   </properties>
 
   <dependencyManagement>

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 /** The version is the property {@code revision} of the parent POM. {@code .ci/release/set-version} updates the files that repeat it. */
 class VersionTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Pattern PROPERTY = Pattern.compile("<revision>(.+)</revision>");
     private static final Pattern DEPENDENCY = Pattern.compile(
             "<groupId>io\\.meshkit</groupId>\\s*<artifactId>[^<]+</artifactId>\\s*<version>(\\d[^<]*)<");
     private static final Pattern IMAGE = Pattern.compile("meshkit-registry:(\\d+\\.\\d+\\.\\d+(-[A-Za-z0-9.]+)?)");
@@ -36,7 +35,7 @@ class VersionTest {
 
     @Test
     void samplesAndDocs_repeatTheProperty() throws IOException {
-        String property = mentions(ROOT.resolve("pom.xml"), PROPERTY).getFirst().version();
+        String property = version("pom.xml", "<revision>(.+)</revision>");
         List<Mention> mentions = new ArrayList<>();
         for (Path file : files()) {
             mentions.addAll(mentions(file, DEPENDENCY));
@@ -50,6 +49,22 @@ class VersionTest {
                 .filteredOn(mention -> !mention.version().equals(property))
                 .as("versions other than %s; run .ci/release/set-version %s", property, property)
                 .isEmpty();
+    }
+
+    @Test
+    void springGuide_hasTheVersionsOfTheSample_whichTheStarterIsTestedWith() throws IOException {
+        String boot = "spring-boot-starter-parent</artifactId>(?s:.*?)<version>([^<]+)<";
+
+        assertThat(version("docs/guides/spring.md", boot))
+                .isEqualTo(version("samples/spring-boot/pom.xml", boot))
+                .isEqualTo(version("pom.xml", "<spring-boot-4.version>([^<]+)<"));
+        assertThat(version("docs/guides/spring.md", "spring-cloud-dependencies</artifactId>\\s*<version>([^<]+)<"))
+                .isEqualTo(version("samples/spring-boot/pom.xml", "<spring-cloud.version>([^<]+)<"))
+                .isEqualTo(version("pom.xml", "<spring-cloud-4.version>([^<]+)<"));
+    }
+
+    private static String version(String file, String pattern) throws IOException {
+        return mentions(ROOT.resolve(file), Pattern.compile(pattern)).getFirst().version();
     }
 
     private static List<Mention> mentions(Path file, Pattern pattern) throws IOException {
