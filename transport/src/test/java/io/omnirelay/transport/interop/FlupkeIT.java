@@ -3,12 +3,14 @@ package io.omnirelay.transport.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.omnirelay.test.v1.SimpleRequest;
 import io.omnirelay.test.v1.SimpleResponse;
 import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.grpc.InteropFixture;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,12 +18,15 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import tech.kwik.core.log.NullLogger;
 import tech.kwik.core.packet.QuicPacket;
 import tech.kwik.flupke.Http3ClientBuilder;
@@ -29,6 +34,9 @@ import tech.kwik.flupke.Http3ClientBuilder;
 /** HTTP/3 as flupke speaks it: QUIC, TLS and QPACK in plain Java, nothing of it shared with the server. */
 @Timeout(60)
 class FlupkeIT {
+    @TempDir
+    Path directory;
+
     private static HttpClient client() {
         return new Http3ClientBuilder()
                 .connectTimeout(Duration.ofSeconds(10))
@@ -39,6 +47,24 @@ class FlupkeIT {
 
     private static <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body) throws Exception {
         return client().send(request, body);
+    }
+
+    /** Says how far a request without an answer has got in the server, and where the threads of both sides wait. */
+    private <T> HttpResponse<T> send(LibraryFixture library, HttpRequest request, HttpResponse.BodyHandler<T> body)
+            throws Exception {
+        try {
+            return send(request, body);
+        } catch (IOException | InterruptedException e) {
+            String server = "The server's connections: " + library.connections + ". The requests that it has finished: "
+                    + library.summaries;
+            // Unlike Thread.getAllStackTraces, this has the virtual threads, on which the server runs calls.
+            Path threads = directory.resolve("threads.txt");
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                    .dumpThreads(threads.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
+            System.out.println(Files.readString(threads));
+            throw new AssertionError(
+                    request + " got no answer. " + server + ". The test's output has the packets and the threads", e);
+        }
     }
 
     /**
@@ -61,6 +87,21 @@ class FlupkeIT {
         }
 
         @Override
+        public void warn(String message) {
+            System.out.println(Instant.now() + " " + message);
+        }
+
+        @Override
+        public void error(String message) {
+            warn(message);
+        }
+
+        @Override
+        public void error(String message, Throwable error) {
+            warn(message + ": " + error);
+        }
+
+        @Override
         public void raw(String message, ByteBuffer data, int offset, int length) {
             while (!ready) {
                 ready = Arrays.stream(caller.getStackTrace())
@@ -77,8 +118,8 @@ class FlupkeIT {
     @Test
     void get_isAnswered() throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
-            HttpResponse<String> answer =
-                    send(to(library.server.httpsPort(), "/library/books/b1").build(), BodyHandlers.ofString());
+            HttpResponse<String> answer = send(
+                    library, to(library.server.httpsPort(), "/library/books/b1").build(), BodyHandlers.ofString());
 
             assertThat(answer.statusCode()).isEqualTo(200);
             assertThat(answer.headers().firstValue("x-omnirelay-transport")).hasValue("http3;json");
@@ -91,6 +132,7 @@ class FlupkeIT {
         try (LibraryFixture library = new LibraryFixture()) {
             String title = "t".repeat(300_000);
             HttpResponse<String> answer = send(
+                    library,
                     to(library.server.httpsPort(), "/library/books")
                             .header("content-type", "application/json")
                             .POST(BodyPublishers.ofString("{\"book\":{\"title\":\"" + title + "\"}}"))
@@ -106,6 +148,7 @@ class FlupkeIT {
     void events_areStreamed() throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
             HttpResponse<String> answer = send(
+                    library,
                     to(library.server.httpsPort(), "/library/books:watch?count=3")
                             .build(),
                     BodyHandlers.ofString());
@@ -120,7 +163,7 @@ class FlupkeIT {
     void unknownPath_isProblem() throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
             HttpResponse<String> answer =
-                    send(to(library.server.httpsPort(), "/nowhere").build(), BodyHandlers.ofString());
+                    send(library, to(library.server.httpsPort(), "/nowhere").build(), BodyHandlers.ofString());
 
             assertThat(answer.statusCode()).isEqualTo(404);
             assertThat(answer.headers().firstValue("content-type")).hasValue("application/problem+json");
