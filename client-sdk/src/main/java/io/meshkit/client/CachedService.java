@@ -176,13 +176,12 @@ final class CachedService {
         if (!denied && error.code() != ErrorCode.NOT_FOUND) {
             return CompletableFuture.failedFuture(failure);
         }
-        // Watch for the missing service's peers, so that it is resolved again when one appears. FORBIDDEN is treated
-        // alike, because older servers return it for a missing service if the credential is restricted.
         recordDenial(denied);
-        var unused = watch(Service.getDefaultInstance(), permissions);
         if (denied) {
             return reportAndReturnEmpty(error);
         }
+        // Watch for the missing service's peers, so that it is resolved again when one appears.
+        var unused = watch(Service.getDefaultInstance(), permissions);
         access.succeeded();
         return CompletableFuture.completedFuture(ResolveServiceResponse.getDefaultInstance());
     }

@@ -76,7 +76,7 @@ class CredentialExpiryTest {
     }
 
     @Test
-    void olderServer_isNeverAskedToRenew_andItsBindingsGiveTheWarning() {
+    void tokenWithoutALifetime_isNeverRenewed_andItsBindingsGiveTheWarning() {
         CredentialExpiry expiry =
                 new CredentialExpiry(token().addRights(right("b", 13)).build(), null);
 

@@ -9,7 +9,7 @@ package io.meshkit.raft;
  * @param path the member's data directory
  */
 public record DiskReport(State state, long delayMs, boolean avoidsLeading, String path) {
-    /** Used for a member that has sent no report, such as an older version that does not measure its disk. */
+    /** Used for a member that has sent no report. */
     public static final DiskReport UNMEASURED = new DiskReport(State.HEALTHY, 0, false, "");
 
     public enum State {

@@ -1,36 +1,39 @@
 package io.omnirelay.cli.common;
 
-import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.v1.Binding;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
-import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
 
 /**
  * Whether the quorum is recent enough for this version. The CLI must check that, because an old server ignores the
  * fields of a request that it does not know, and reports success.
  */
-public enum ServerLevel {
-    SUPPORTED,
-    /** The server has not reported a sufficient level, and the caller may not read its status. */
-    UNKNOWN;
+public final class ServerLevel {
+    private ServerLevel() {}
 
     /**
      * Asks the quorum.
      *
      * @throws io.meshkit.api.RegistryException PRECONDITION_FAILED if it is too old
      */
-    static ServerLevel of(CallerRights rights, MeshKitClient client, CallSettings settings) {
-        if (rights.caller().getFeatureLevel() >= FeatureLevel.OLDEST_SERVED) {
-            return SUPPORTED;
+    static void requireSupported(CallerRights rights, MeshKitClient client, CallSettings settings) {
+        int level = rights.caller().getFeatureLevel();
+        if (level >= FeatureLevel.OLDEST_SERVED) {
+            return;
         }
         if (!rights.mayCallForAllRecords(QuorumServiceGrpc.getGetQuorumStatusMethod())) {
-            return UNKNOWN;
+            // A server that reports its level refuses by itself what that level does not allow.
+            if (level == 0) {
+                throw RegistryException.precondition(
+                        "the quorum is too old for this command, which needs version "
+                                + FeatureLevel.OLDEST_SERVED_VERSION + " or later",
+                        "Upgrade the servers. Until then, use the omnirelay of their version.");
+            }
+            return;
         }
         GetQuorumStatusResponse status = client.call(
                 QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance(), settings);
@@ -40,7 +43,6 @@ public enum ServerLevel {
         if (status.getFeatureLevel() < FeatureLevel.OLDEST_SERVED && !isStarting) {
             throw quorumTooOld(status);
         }
-        return SUPPORTED;
     }
 
     /** Throws if the member's version is too old to serve in one quorum with this version. */
@@ -48,15 +50,6 @@ public enum ServerLevel {
         if (member.getFeatureLevelMax() < FeatureLevel.OLDEST_SERVED) {
             throw quorumTooOld(member);
         }
-    }
-
-    /** Returns true for a binding, or a request for one, that an old server would store without its restriction. */
-    static boolean isRestrictedGrant(Message message) {
-        return switch (message) {
-            case Binding binding -> binding.getLocksCount() + binding.getPeerRolesCount() > 0;
-            case GrantAccessRequest grant -> isRestrictedGrant(grant.getBinding());
-            default -> false;
-        };
     }
 
     /** Returns the error for a member whose version or feature level this version does not work with. */

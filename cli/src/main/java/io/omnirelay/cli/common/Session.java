@@ -48,8 +48,7 @@ public final class Session implements AutoCloseable {
     private final RegistryClock clock;
     private final VisibleReads visibleReads;
     private volatile @Nullable CallerRights rights;
-    private boolean checksLevel;
-    private volatile @Nullable ServerLevel level;
+    private volatile boolean mustCheckLevel;
 
     private Session(
             GlobalOptions global,
@@ -261,32 +260,14 @@ public final class Session implements AutoCloseable {
 
     /** Makes the session refuse, before its first call, a quorum that is too old for this version. */
     public Session requiringSupportedQuorum() {
-        checksLevel = true;
+        mustCheckLevel = true;
         return this;
     }
 
-    /** Throws if the message is a restricted grant, and the server may be too old to enforce the restriction. */
-    public void requireEnforced(Message message) {
-        if (ServerLevel.isRestrictedGrant(message) && level() == ServerLevel.UNKNOWN) {
-            throw RegistryException.precondition(
-                    "the server may be too old to restrict a binding to locks or peer roles, and this credential may"
-                            + " not read the quorum's status to check that",
-                    "Run the command with an administrator's credential, or upgrade the servers.");
-        }
-    }
-
-    private ServerLevel level() {
-        ServerLevel known = level;
-        if (known == null) {
-            known = ServerLevel.of(rights(), client, settings);
-            level = known;
-        }
-        return known;
-    }
-
     public MeshKitClient client() {
-        if (checksLevel) {
-            level();
+        if (mustCheckLevel) {
+            ServerLevel.requireSupported(rights(), client, settings);
+            mustCheckLevel = false;
         }
         return client;
     }
@@ -327,15 +308,9 @@ public final class Session implements AutoCloseable {
         return client().call(method, withReadOptions(request), settings);
     }
 
-    /** Returns true if the quorum has reached the level, so that a request may use its fields. */
-    public boolean hasLevel(int level) {
-        return rights().caller().getFeatureLevel() >= level;
-    }
-
     /** Calls a mutation with the given options. */
     public <Q extends Message, R extends Message> R call(
             MethodDescriptor<Q, R> method, Q request, MutationOptions options) {
-        requireEnforced(request);
         return call(method, withField(request, "options", () -> options));
     }
 

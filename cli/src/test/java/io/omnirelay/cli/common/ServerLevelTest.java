@@ -47,11 +47,14 @@ class ServerLevelTest {
                         .split(" "));
     }
 
-    /** A released server does not say in WhoAmI which level it has. */
+    /** A server before 0.7.0 does not say in WhoAmI which level it has. */
     private void released(String version, int level, int levelMax) {
         registry.on(
                 "WhoAmI",
-                _ -> WhoAmIResponse.newBuilder().addScopes("mesh.admin").build());
+                _ -> WhoAmIResponse.newBuilder()
+                        .addScopes("mesh.admin")
+                        .setFeatureLevel(levelMax < 7 ? 0 : level)
+                        .build());
         registry.on(
                 "GetQuorumStatus",
                 _ -> GetQuorumStatusResponse.newBuilder()
@@ -72,18 +75,18 @@ class ServerLevelTest {
                 RESTRICTED_GRANT
             })
     void oldServer_isRefusedBeforeTheFirstCall(String line) {
-        released("0.5.0", 5, 5);
+        released("0.6.0", 6, 6);
 
         Cli.Result result = run(line);
 
         assertThat(result.exitCode()).isNotZero();
-        assertThat(result.err()).contains("node-1 runs version 0.5.0 at feature level 5", "to 0.6.0");
+        assertThat(result.err()).contains("node-1 runs version 0.6.0 at feature level 6", "to 0.7.0");
         assertThat(registry.calls()).extracting(FakeRegistry.Call::method).containsOnly("GetQuorumStatus");
     }
 
     @Test
     void lastReleaseThatIsNotFinalized_isRefusedWithTheCommandThatFinalizes() {
-        released("0.6.0", 5, 6);
+        released("0.7.0", 6, 7);
 
         assertThat(run("mesh peers list").err()).contains("omnirelay quorum upgrade finalize --yes");
     }
@@ -110,7 +113,7 @@ class ServerLevelTest {
 
     @Test
     void lastRelease_isAccepted() {
-        released("0.6.0", 6, 6);
+        released("0.7.0", 7, 7);
 
         assertThat(run(RESTRICTED_GRANT).exitCode()).isZero();
         assertThat(registry.requests("GrantAccess")).hasSize(1);
@@ -124,13 +127,12 @@ class ServerLevelTest {
 
     @ParameterizedTest
     @ValueSource(strings = {RESTRICTED_GRANT, "mesh import FILE"})
-    void levelThatTheCallerMayNotRead_refusesOnlyRestrictedGrants(String line) {
+    void oldServer_isRefused_evenIfTheCallerMayNotReadItsStatus(String line) {
         registry.on("WhoAmI", _ -> WhoAmIResponse.getDefaultInstance());
 
         Cli.Result result = run(line);
 
-        assertThat(result.out() + result.err()).contains("may be too old to restrict a binding");
-        assertThat(registry.requests("GrantAccess")).isEmpty();
-        assertThat(run("mesh peers create web-1").exitCode()).isZero();
+        assertThat(result.out() + result.err()).contains("needs version 0.7.0 or later");
+        assertThat(registry.calls()).isEmpty();
     }
 }

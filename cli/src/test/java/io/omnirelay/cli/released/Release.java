@@ -21,7 +21,7 @@ public record Release(Path directory) {
 
     /** The oldest comes first. */
     private static final List<Release> ALL = Stream.of(
-                    "1657bbb", "1083c181", "b16de4e9", "21cbfb85", "0ef0dea1", "43a9bc59")
+                    "1657bbb", "1083c181", "b16de4e9", "21cbfb85", "0ef0dea1", "43a9bc59", "0b6c5a1e")
             .map(Release::of)
             .toList();
 

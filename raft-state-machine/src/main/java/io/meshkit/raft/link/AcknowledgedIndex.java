@@ -8,9 +8,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
  * Encodes, in an AppendEntries request, the last committed entry that the follower has acknowledged. A follower whose
  * log ends below that index can tell that it has lost data.
  *
- * <p>The value is sent in Ratis's list of commit indexes, which is compatible with earlier releases. Their followers
- * merely cache the list. Their leaders put the follower's own commit index there, which is also an entry that the
- * follower once had.
+ * <p>The value is sent in Ratis's list of commit indexes, which Ratis itself merely caches.
  */
 public final class AcknowledgedIndex {
     private AcknowledgedIndex() {}

@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class FollowerLink {
     private static final boolean IS_HEARTBEAT = true;
     private static final long BACKOFF_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** The backoff grows this large because a member of an older release never accepts a link. */
-    private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(32);
+    private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final @Nullable Links links;
     private final GrpcLogAppender appender;

@@ -47,8 +47,6 @@ final class LeaderEnd extends LinkEnd {
     private long nextProbeNanos = System.nanoTime();
     private volatile long lastSeenCommitIndex = RaftLog.INVALID_LOG_INDEX;
     private volatile long lastCommitNanos = System.nanoTime();
-
-    /** Omits notices that were sent behind an append, because followers of earlier releases may ignore those. */
     private volatile long lastSentCommitIndex = RaftLog.INVALID_LOG_INDEX;
 
     private volatile boolean receivedReply;
@@ -197,9 +195,7 @@ final class LeaderEnd extends LinkEnd {
             return;
         }
         AppendEntriesRequestProto notice = requestBuilder.commitNotice();
-        if (pendingAppends.isEmpty()) {
-            lastSentCommitIndex = notice.getLeaderCommit();
-        }
+        lastSentCommitIndex = notice.getLeaderCommit();
         Frames.send(channel, Frames.COMMIT, notice);
     }
 

@@ -71,8 +71,8 @@ final class LiveStore implements AutoCloseable {
 
     /**
      * Writes a checkpoint (a copy of the store's files, which shares its table files), and then verifies the store. A
-     * checkpoint never contains a partly applied log entry, because a member on release 0.3.0 that installed it would
-     * apply the entry's first commands twice.
+     * checkpoint never contains a partly applied log entry, because a member that installed it would not have that entry in
+     * its log, and could not apply the rest.
      *
      * @throws io.meshkit.storage.CorruptionException if the store is damaged; the checkpoint must then be discarded
      * @throws StorageException if an entry that a restart interrupted is still only partly applied

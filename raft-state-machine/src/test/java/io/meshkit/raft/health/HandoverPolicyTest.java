@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.raft.DiskReport;
 import io.meshkit.raft.DiskReport.State;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class HandoverPolicyTest {
     private static final long MINUTE_MS = 60_000;
@@ -146,18 +144,6 @@ class HandoverPolicyTest {
 
         assertThat(three.leaders).containsExactly(0);
         assertThat(three.node(0).report().state()).isEqualTo(State.HEALTHY);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {500, HANGS})
-    void leader_handsOverOnce_toAnOlderVersion(long syncMs) {
-        three.node(0).syncMs = () -> syncMs;
-        three.node(1).olderVersion = true;
-        three.node(2).olderVersion = true;
-
-        three.run(MINUTE_MS);
-
-        assertThat(three.leaders).containsExactly(0, 1);
     }
 
     @Test

@@ -27,7 +27,6 @@ final class SimulatedQuorum {
         LongSupplier syncMs = () -> 2;
         long lateMs;
         boolean down;
-        boolean olderVersion;
         boolean receivesNoReports;
         boolean largePacketsDropped;
 
@@ -41,7 +40,7 @@ final class SimulatedQuorum {
         }
 
         DiskReport report() {
-            return olderVersion ? DiskReport.UNMEASURED : policy.status().ownReport();
+            return policy.status().ownReport();
         }
 
         private void advanceDisk() {
@@ -124,9 +123,6 @@ final class SimulatedQuorum {
 
     private void tick(Node node) {
         node.advanceDisk();
-        if (node.olderVersion) {
-            return;
-        }
         node.policy
                 .tick(view(node), node.waitedMs, Math.max(node.waitedMs, node.lastSyncMs), node.lateMs)
                 .ifPresent(this::act);
@@ -141,7 +137,7 @@ final class SimulatedQuorum {
     }
 
     private static void send(Node from, Node to) {
-        if (!to.receivesNoReports && !to.olderVersion) {
+        if (!to.receivesNoReports) {
             to.policy.recordReport(from.id, from.report());
         }
     }

@@ -6,8 +6,6 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.kernel.Dedupe;
-import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
@@ -156,17 +154,8 @@ public record Mutations(
                 snapshot, caller.name(), Requests.options(request).getRequestId()));
     }
 
-    /** Omits the display name while older members may be running, so that its bearer can write during an upgrade. */
-    private Caller loggedCaller(Caller caller) {
-        return caller.credential().getDisplayName().isEmpty() || replica.featureLevel() >= FeatureLevel.EXTERNAL_NAMES
-                ? caller
-                : new Caller(
-                        caller.principal(),
-                        caller.credential().toBuilder().clearDisplayName().build());
-    }
-
     private Command buildCommand(Message request, Principal principal) {
-        Command wrappedCommand = Commands.wrap(request, loggedCaller(principal.caller()));
+        Command wrappedCommand = Commands.wrap(request, principal.caller());
         Command command = Commands.withPayloadHash(
                 Commands.requestId(wrappedCommand).isEmpty()
                         ? Commands.withRequestId(wrappedCommand, requestIds.get())

@@ -91,7 +91,7 @@ final class PeerRecords {
                 .build();
     }
 
-    /** Returns when the agent last confirmed a critical instance. Empty for other peers, and for older agents. */
+    /** Returns when the agent last confirmed a critical instance. Empty for other peers. */
     static Optional<Instant> renewedAt(Peer peer) {
         return peer.getStatus() == PeerStatus.PEER_STATUS_LEFT
                         && Listing.isListed(peer)

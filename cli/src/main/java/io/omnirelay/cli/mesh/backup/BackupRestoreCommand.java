@@ -291,7 +291,7 @@ public final class BackupRestoreCommand implements Callable<Integer> {
                     List.of(ConfigPurgeKind.CONFIG_PURGE.name()),
                     record -> purges.put(record.getConfigPurge().getName(), record.getConfigPurge()));
         } catch (RegistryException e) {
-            // A registry that is being restored answers no reads, and one of 0.6.0 has no purges.
+            // A registry that is being restored answers no reads.
             return;
         }
         if (purges.isEmpty()) {

@@ -87,8 +87,7 @@ final class ImportJob {
                 client,
                 job.onExisting(),
                 apply == null ? new WriteRules(balanced, job.overridesOperator()) : new ApplyRules(apply, balanced),
-                options.getChangeTicket(),
-                session::requireEnforced);
+                options.getChangeTicket());
         try (Plan plan = new Plan()) {
             plan.compute(client, planner, records, set, options, concurrency, this::add);
             if (set != null) {

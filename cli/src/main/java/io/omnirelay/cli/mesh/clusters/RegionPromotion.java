@@ -2,8 +2,6 @@ package io.omnirelay.cli.mesh.clusters;
 
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.replication.CredentialCheck;
 import io.meshkit.v1.Failover;
 import io.meshkit.v1.FailoverEpoch;
 import io.meshkit.v1.PolicyRequirement;
@@ -136,11 +134,7 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
                 "Nothing to do: " + ReplicationTexts.summary(regionState.getReplication()));
     }
 
-    private int run(Session session, PromoteRegionRequest given) {
-        // Below that level the registry only warns of a lockout, and this command refuses it.
-        PromoteRegionRequest request = given.getAllowLockout() && !session.hasLevel(FeatureLevel.FAILOVER_LOCKOUT)
-                ? given.toBuilder().clearAllowLockout().build()
-                : given;
+    private int run(Session session, PromoteRegionRequest request) {
         var method = ReplicationServiceGrpc.getPromoteRegionMethod();
         if (flags.requestApproval) {
             return ReplicationCommand.printResponse(mesh, session.call(method, request, flags.options()), "");
@@ -150,9 +144,6 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
                 request,
                 flags.options().toBuilder().setDryRun(true).clearRequestId().build());
         List<PreflightCheck> checks = preflightChecks(dryRunResponse);
-        if (!given.getForce() && !given.getAllowLockout()) {
-            checks.replaceAll(check -> check.getWarning() ? CredentialCheck.asFailure(check) : check);
-        }
         if (flags.dryRun) {
             mesh.print(dryRunResponse, () -> ReplicationTexts.printPreflight(checks, mesh.textOut()));
             requirePassed(checks, request);

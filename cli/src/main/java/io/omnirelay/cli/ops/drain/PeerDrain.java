@@ -2,7 +2,6 @@ package io.omnirelay.cli.ops.drain;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.ListPeersRequest;
@@ -72,7 +71,7 @@ public final class PeerDrain {
         DrainPeerRequest request = DrainPeerRequest.newBuilder()
                 .setId(id)
                 .setHandOver(true)
-                .setSelectedBy(session.hasLevel(FeatureLevel.UNDONE_DRAINS) ? selector : "")
+                .setSelectedBy(selector)
                 .build();
         try {
             return session.call(PeerServiceGrpc.getDrainPeerMethod(), request, options);

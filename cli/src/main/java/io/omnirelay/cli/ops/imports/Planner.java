@@ -40,20 +40,12 @@ public final class Planner {
     private final OnExisting onExisting;
     private final WriteRules rules;
     private final String changeTicket;
-    private final Consumer<Message> precondition;
 
-    /** @param precondition throws a {@link RegistryException} for a record that must not be sent */
-    public Planner(
-            RecordClient client,
-            OnExisting onExisting,
-            WriteRules rules,
-            String changeTicket,
-            Consumer<Message> precondition) {
+    public Planner(RecordClient client, OnExisting onExisting, WriteRules rules, String changeTicket) {
         this.client = client;
         this.onExisting = onExisting;
         this.rules = rules;
         this.changeTicket = changeTicket;
-        this.precondition = precondition;
     }
 
     /** Returns the changes in the order of the files, and reports the other records. */
@@ -97,7 +89,6 @@ public final class Planner {
         String name = RecordKinds.nameOf(record);
         Decision decision;
         try {
-            precondition.accept(record);
             decision = stored == null
                     ? forMissing(kind, name, record, keep)
                     : forExisting(kind, name, record, stored, keep);

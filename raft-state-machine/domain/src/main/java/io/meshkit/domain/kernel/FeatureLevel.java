@@ -154,13 +154,13 @@ public final class FeatureLevel {
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.
      */
-    public static final int OLDEST_SERVED = 6;
+    public static final int OLDEST_SERVED = 7;
 
     /** The first release that supports {@link #OLDEST_SERVED}. */
-    public static final String OLDEST_SERVED_VERSION = "0.6.0";
+    public static final String OLDEST_SERVED_VERSION = "0.7.0";
 
-    /** The highest level that this version supports. Levels 1 to 6 are released and must not change. */
-    public static final int NEWEST = 7;
+    /** The highest level that this version supports. Levels 1 to 7 are released and must not change. */
+    public static final int NEWEST = 8;
 
     private FeatureLevel() {}
 

@@ -28,7 +28,7 @@ import java.util.TreeSet;
  *
  * @param target the region that is to become the primary
  */
-public record CredentialCheck(CommandContext context, Topology topology, String target) {
+record CredentialCheck(CommandContext context, Topology topology, String target) {
     private static final int NAMES_MAX = 20;
 
     /** Checks a planned failover. Runs in the current primary, which stores the credentials that it issued. */
@@ -134,7 +134,7 @@ public record CredentialCheck(CommandContext context, Topology topology, String 
     }
 
     /** Turns the warning of a lockout into a failed check. */
-    public static PreflightCheck asFailure(PreflightCheck warning) {
+    static PreflightCheck asFailure(PreflightCheck warning) {
         return warning.toBuilder()
                 .setPassed(false)
                 .clearWarning()

@@ -191,8 +191,8 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
     }
 
     /**
-     * Moves the counters above those of the backup. A client of version 0.2.0 sends no counters and expects the audit
-     * history to have no gap, so in that case the history is continued or started afresh.
+     * Moves the counters above those of the backup. A log entry of release 0.2.0 has no counters, and its audit
+     * history had no gap, so in that case the history is continued or started afresh.
      */
     private static void advanceCounters(CommandContext context, RestoreBegin begin, boolean isSameQuorum) {
         Restoration restoration = context.restoration();

@@ -24,7 +24,6 @@ public final class DiskReports {
                 .build();
     }
 
-    /** Converts from protobuf. An older version sends an empty message, which becomes {@link DiskReport#UNMEASURED}. */
     public static DiskReport fromProto(DiskState disk) {
         DiskReport.State state = switch (disk.getProblem()) {
             case SLOW -> DiskReport.State.SLOW;
