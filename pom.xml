@@ -72,10 +72,7 @@
 
     <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ssX</maven.build.timestamp.format>
 
-    <!-- Language level of main code: 25, except in api, transport and client-sdk (17), which users embed.
-         Everything is compiled by, and tested on, JDK 25 or newer. -->
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
 
     <!-- Tests: heap of one fork, and a hook for extra JVM flags (-Dtest.jvm.args=...). A test JVM lives for a minute or
          two: the quick compiler alone, the plainest collector and, on Linux, large pages cost it the least CPU time. -->
@@ -131,7 +128,6 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <axe-core.version>4.6.3</axe-core.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <codemirror.version>5.65.21</codemirror.version>
     <dnsjava.version>3.7.1</dnsjava.version>
@@ -144,7 +140,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <httpcore.version>5.5.1</httpcore.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jetty.version>12.1.5</jetty.version>
     <jline.version>4.7.1</jline.version>
@@ -153,23 +149,23 @@
     <jmh.version>1.37</jmh.version>
     <!-- Never newer than 1.9.3. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <js-yaml.version>4.3.1</js-yaml.version>
-    <jsdiff.version>5.1.0</jsdiff.version>
+    <js-yaml.version>4.3.3</js-yaml.version>
+    <jsdiff.version>8.0.4</jsdiff.version>
     <json-path.version>3.0.0</json-path.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <lit-html.version>3.3.2</lit-html.version>
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <!-- The version that netty-bom names. -->
     <netty-tcnative.version>2.0.86.Final</netty-tcnative.version>
-    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <oauth2-oidc-sdk.version>11.39.1</oauth2-oidc-sdk.version>
     <json-smart.version>2.6.1</json-smart.version>
     <nullaway.version>0.14.4</nullaway.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
-    <opentelemetry-proto.version>1.7.0-alpha</opentelemetry-proto.version>
+    <opentelemetry-proto.version>1.12.0-alpha</opentelemetry-proto.version>
     <opentelemetry-semconv.version>1.45.0</opentelemetry-semconv.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
@@ -179,7 +175,8 @@
     <!-- Behind protobuf.version on purpose: what it generates runs beside every protobuf-java since, and applications bring
          theirs (docs/adr/clients.md). -->
     <protoc.version>3.25.5</protoc.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
+    <ratis-metrics-default.version>3.3.0</ratis-metrics-default.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -219,10 +216,9 @@
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
     <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
-    <native-maven-plugin.version>1.1.19</native-maven-plugin.version>
-    <os-maven-plugin.version>1.7.1</os-maven-plugin.version>
+    <native-maven-plugin.version>1.1.21</native-maven-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <protobuf-maven-plugin.version>0.6.1</protobuf-maven-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
     <spotless.version>3.12.0</spotless.version>
   </properties>
 
@@ -333,7 +329,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -393,19 +389,7 @@
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
-        <version>${ratis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-common</artifactId>
-        <version>${ratis.version}</version>
-        <classifier>tests</classifier>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-server</artifactId>
-        <version>${ratis.version}</version>
-        <classifier>tests</classifier>
+        <version>${ratis-metrics-default.version}</version>
       </dependency>
       <dependency>
         <groupId>net.openhft</groupId>
@@ -519,11 +503,6 @@
             <artifactId>types__trusted-types</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>org.webjars.npm</groupId>
-        <artifactId>axe-core</artifactId>
-        <version>${axe-core.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
@@ -807,9 +786,19 @@
           <version>${maven-source-plugin.version}</version>
         </plugin>
         <plugin>
-          <groupId>org.xolstice.maven.plugins</groupId>
+          <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-maven-plugin.version}</version>
+          <configuration>
+            <protoc>${protoc.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
+                <groupId>io.grpc</groupId>
+                <artifactId>protoc-gen-grpc-java</artifactId>
+                <version>${grpc.version}</version>
+              </plugin>
+            </plugins>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>de.thetaphi</groupId>

@@ -9,7 +9,7 @@ updates:
         patterns: ["*"]
 
   - package-ecosystem: npm
-    directory: /cli/src/test/oidc-provider
+    directory: /cli/src/test/npm
     schedule:
       interval: monthly
 
@@ -25,10 +25,10 @@ updates:
       # docs/internals/development.md#dependencies gives the reasons for these.
       - dependency-name: "net.jqwik:*"
       - dependency-name: "org.eclipse.jetty*"
+      - dependency-name: "io.netty:netty-tcnative*"
+      - dependency-name: "com.github.ulisesbocchio:jasypt-spring-boot"
       - dependency-name: "org.webjars.npm:codemirror"
         update-types: [version-update:semver-major]
-      - dependency-name: "org.webjars.npm:diff"
-        update-types: [version-update:semver-major, version-update:semver-minor, version-update:semver-patch]
       # The API is generated for, and compiled against, an old protobuf (docs/adr/clients.md).
       # The runtime follows protobuf-bom.
       - dependency-name: "com.google.protobuf:protoc"
@@ -37,6 +37,3 @@ updates:
       # The starter is tested with one release train of Spring Boot 3 and one of Spring Boot 4.
       - dependency-name: "org.springframework.*"
         update-types: [version-update:semver-major, version-update:semver-minor]
-      # jqwik 1.9.3 is built for the platform of JUnit 5.
-      - dependency-name: "org.junit*"
-        update-types: [version-update:semver-major]

@@ -15,8 +15,6 @@
   <description>The contract of MeshKit Registry: its messages, services and error codes.</description>
 
   <properties>
-    <!-- Users embed this module, so its main code stays at Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- Generated from the protos, whose comments are no HTML. -->
     <javadoc.lint>none</javadoc.lint>
     <generated.classes>classes/**/v1/**,classes/io/meshkit/options/**</generated.classes>
@@ -58,13 +56,6 @@
   </dependencies>
 
   <build>
-    <extensions>
-      <extension>
-        <groupId>kr.motd.maven</groupId>
-        <artifactId>os-maven-plugin</artifactId>
-        <version>${os-maven-plugin.version}</version>
-      </extension>
-    </extensions>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -88,8 +79,7 @@
             </goals>
             <configuration>
               <compileSourceRoots>
-                <root>${project.build.directory}/generated-sources/protobuf/java</root>
-                <root>${project.build.directory}/generated-sources/protobuf/grpc-java</root>
+                <root>${project.build.directory}/generated-sources/protobuf</root>
               </compileSourceRoots>
               <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>
@@ -127,35 +117,30 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
+        <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <!-- Generates again, and so compiles again, only if a proto is newer than what was generated. -->
-          <checkStaleness>true</checkStaleness>
-          <protocArtifact>com.google.protobuf:protoc:${protoc.version}:exe:${os.detected.classifier}</protocArtifact>
-          <pluginId>grpc-java</pluginId>
-          <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
-        </configuration>
         <executions>
           <execution>
-            <id>messages</id>
+            <id>classes</id>
             <goals>
-              <goal>compile</goal>
+              <goal>generate</goal>
             </goals>
-            <configuration>
-              <!-- The protos with their comments, which generated classes lack: the OpenAPI document reads them. -->
-              <writeDescriptorSet>true</writeDescriptorSet>
-              <includeSourceInfoInDescriptorSet>true</includeSourceInfoInDescriptorSet>
-              <descriptorSetOutputDirectory>${descriptor-set.directory}/META-INF/meshkit</descriptorSetOutputDirectory>
-              <descriptorSetFileName>descriptors.pb</descriptorSetFileName>
-              <attachDescriptorSet>false</attachDescriptorSet>
-            </configuration>
           </execution>
           <execution>
-            <id>services</id>
+            <!-- The protos with their comments, which generated classes lack: the OpenAPI document reads them. In the first
+                 execution, this would make every build generate and compile the classes again. -->
+            <id>descriptors</id>
             <goals>
-              <goal>compile-custom</goal>
+              <goal>generate</goal>
             </goals>
+            <configuration>
+              <javaEnabled>false</javaEnabled>
+              <incrementalCompilation>false</incrementalCompilation>
+              <plugins combine.self="override"/>
+              <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
+              <outputDescriptorFile>${descriptor-set.directory}/META-INF/meshkit/descriptors.pb</outputDescriptorFile>
+              <outputDescriptorIncludeSourceInfo>true</outputDescriptorIncludeSourceInfo>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -16,8 +16,6 @@
 
   <properties>
     <test.second-tier.skip>false</test.second-tier.skip>
-    <!-- Users embed this module, so its main code stays at Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- For javadoc: these are no API. -->
     <excludePackageNames>io.meshkit.client.internal.*</excludePackageNames>
     <generated.methods>${project.build.directory}/generated-sources/sdk</generated.methods>

@@ -47,7 +47,7 @@ TESTS_OF_FILES = {
     "server/src/main/*/console/*": ["ConsoleIT", "ConsoleStatesIT"],
     "server/src/main/*/signin.js": ["SignInIT"],
     "server/src/main/*/jwt/*": ["SignInIT"],
-    "cli/src/test/oidc-provider/*": ["SignInIT"],
+    "cli/src/test/npm/*": ["SignInIT", "ConsoleIT"],
     "raft-state-machine/*src/main/*": ["ReleasedDataIT", "ReleasedCrashIT"],
     "storage/src/main/*": ["ReleasedDataIT", "ReleasedCrashIT"],
     "cli/src/test/resources/released/*": ["ReleasedDataIT", "ReleasedCrashIT", "ReleasedBackupIT", "ReleasedSamplesIT"],

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034
 # Shared by the checks of applications outside this build, which depend on our artifacts by their Maven coordinates. Provides a
-# work directory $work with a quorum in it, and $java, a Java like the one users have. Source it in the checkout's root.
+# work directory $work with a quorum in it, and the command $java. Source it in the checkout's root.
 
 work=$(mktemp -d)
 quorum=$work/quorum
@@ -16,13 +16,7 @@ finish() {
 }
 trap finish EXIT
 
-# Users of the SDK may be on Java 17.
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-for candidate in /usr/lib/jvm/*; do
-    if [ -x "$candidate/bin/java" ] && grep -q '^JAVA_VERSION="17\.' "$candidate/release" 2>/dev/null; then
-        java=$candidate/bin/java
-    fi
-done
 
 # Puts these modules, and what they need, into the local Maven repository.
 install_modules() {

@@ -15,11 +15,6 @@
   <name>MeshKit for grpc-java's xDS client</name>
   <description>Gives grpc-java's xDS client its credentials and all nodes of a quorum.</description>
 
-  <properties>
-    <!-- Users embed this module, so its main code stays at Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- The application has it, in the version of its gRPC. -->

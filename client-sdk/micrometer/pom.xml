@@ -15,11 +15,6 @@
   <name>MeshKit client metrics</name>
   <description>Metrics of the MeshKit client SDK, by Micrometer.</description>
 
-  <properties>
-    <!-- Users embed this module, so its main code stays at Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>

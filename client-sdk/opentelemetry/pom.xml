@@ -15,11 +15,6 @@
   <name>MeshKit client traces</name>
   <description>Traces of the MeshKit client SDK, by OpenTelemetry.</description>
 
-  <properties>
-    <!-- Users embed this module, so its main code stays at Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>

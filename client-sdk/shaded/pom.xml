@@ -16,7 +16,6 @@
   <description>The Java client of MeshKit Registry with its own copy of Netty and gRPC, so that HTTP/3 works beside any Netty.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- This module has no code. .ci/checks/spring-cloud tests the jar in applications. -->
     <maven.test.skip>true</maven.test.skip>
     <forbiddenapis.skip>true</forbiddenapis.skip>
@@ -64,7 +63,7 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>

@@ -16,8 +16,6 @@
   <description>The MeshKit client in applications of Spring Boot 3.5 and 4.</description>
 
   <properties>
-    <!-- Users embed this module, so its main code stays at Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
     <jasypt-spring-boot.version>3.0.5</jasypt-spring-boot.version>
     <!-- The version of Spring Boot 3.5, which is older than that of the module client-sdk/micrometer. -->
     <micrometer-boot-3.version>1.15.12</micrometer-boot-3.version>

@@ -16,8 +16,6 @@
   <description>A registry in memory for the tests of applications, as a plain class, for JUnit 5 and for Spring Boot.</description>
 
   <properties>
-    <!-- For tests of applications, which may be on Java 17. -->
-    <maven.compiler.release>17</maven.compiler.release>
     <server>${project.build.directory}/server</server>
     <resources>${project.build.outputDirectory}/io/meshkit/testkit</resources>
   </properties>

@@ -8,7 +8,7 @@ module io.meshkit.client {
     requires transitive io.grpc;
     requires transitive io.meshkit.api;
     requires io.omnirelay.transport;
-    requires com.fasterxml.jackson.core;
+    requires tools.jackson.core;
     requires com.google.common;
     requires com.google.gson;
     requires io.netty.codec.http2;

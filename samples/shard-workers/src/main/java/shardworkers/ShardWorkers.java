@@ -107,7 +107,7 @@ public final class ShardWorkers {
         }
         restart(restartPhase, fleet.nodes().subList(0, workerCount - 1 - workerCount / 2));
         awaitAllShardsHaveWorkers();
-        phases.get(phases.size() - 1).endNanos = System.nanoTime();
+        phases.getLast().endNanos = System.nanoTime();
 
         Report report = new Report(fleet.holds(), workerCount);
         report.print(phases);
@@ -127,7 +127,7 @@ public final class ShardWorkers {
     private Report.Phase beginPhase(String name, long gapMaxMs) {
         Report.Phase phase = new Report.Phase(name, gapMaxMs);
         if (!phases.isEmpty()) {
-            phases.get(phases.size() - 1).endNanos = phase.beginNanos;
+            phases.getLast().endNanos = phase.beginNanos;
         }
         phases.add(phase);
         log(name);

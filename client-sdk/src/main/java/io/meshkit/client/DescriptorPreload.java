@@ -20,9 +20,7 @@ final class DescriptorPreload implements Runnable {
             task.run();
             return;
         }
-        Thread preload = new Thread(new DescriptorPreload(), "meshkit-preload");
-        preload.setDaemon(true);
-        preload.start();
+        Thread preload = Thread.ofPlatform().name("meshkit-preload").daemon().start(new DescriptorPreload());
         task.run();
         try {
             preload.join(WAIT_MS);

@@ -80,8 +80,8 @@ public final class LeaderLoop implements BackgroundTask, AutoCloseable {
         this.work = work;
         this.supervision = client.supervisor().start(TaskStatus.Kind.LEADER_LOOP, scope);
         this.workSupervision = supervision.part();
-        this.thread = new Thread(this::run, "meshkit-leader-" + scope);
-        thread.setDaemon(true);
+        this.thread =
+                Thread.ofPlatform().name("meshkit-leader-" + scope).daemon().unstarted(this::run);
     }
 
     /** The same as {@link MeshKitClient#lead}. */

@@ -121,6 +121,11 @@ final class Ownership {
         }
 
         @Override
+        public Executor handlers() {
+            return client.callbacks()::executeHandler;
+        }
+
+        @Override
         public Executor background() {
             return ClientThreads.BACKGROUND;
         }

@@ -54,8 +54,8 @@ final class ShardCreation {
         CompletableFuture<?> chain = CompletableFuture.completedFuture(null);
         for (int from = 0; from < ids.size(); from += BATCH_MAX) {
             List<String> batch = ids.subList(from, Math.min(ids.size(), from + BATCH_MAX));
-            chain = chain.thenCompose(ignored ->
-                            client.callAsync(TransactionServiceGrpc.getTransactMethod(), buildTransaction(batch)))
+            chain = chain.thenCompose(
+                            _ -> client.callAsync(TransactionServiceGrpc.getTransactMethod(), buildTransaction(batch)))
                     .thenAccept(response ->
                             response.getRecordsList().forEach(record -> createdShards.add(record.getShard())));
         }
@@ -66,7 +66,7 @@ final class ShardCreation {
         TransactRequest.Builder request = TransactRequest.newBuilder().setOptions(options);
         if (!options.getRequestId().isEmpty()) {
             // Each batch needs its own request id, or it would be treated as a retry of the first batch.
-            request.getOptionsBuilder().setRequestId(options.getRequestId() + "." + ids.get(0));
+            request.getOptionsBuilder().setRequestId(options.getRequestId() + "." + ids.getFirst());
         }
         ids.forEach(id -> request.addOperationsBuilder()
                 .getUpsertShardBuilder()

@@ -3,7 +3,6 @@ package io.meshkit.client;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.shards.HandlerCalls;
-import io.meshkit.client.internal.shards.HandlerThreads;
 import io.meshkit.client.internal.shards.HeldShard;
 import io.meshkit.client.internal.shards.IdempotentRetry;
 import io.meshkit.client.internal.shards.LeaseGuard;
@@ -72,7 +71,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     private final ShardOwnerOptions options;
     private final Worker worker;
     private final WorkerEventLoop eventLoop;
-    private final HandlerThreads threads;
+    private final HandlerCalls handlerCalls;
     private final ConcurrentMap<String, HeldShard> heldShards = new ConcurrentSkipListMap<>();
     /** The state of each shard that is assigned to this worker: it claims, runs and releases them. */
     private final ShardSlots slots;
@@ -150,7 +149,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
                 .build();
         this.listenerExecutor = Callbacks.inOrder(context.callbacks());
         this.eventLoop = new WorkerEventLoop(context);
-        this.threads = new HandlerThreads(context.callbacks(), context::schedule);
+        this.handlerCalls = new HandlerCalls(handler, context, eventLoop);
         IdempotentRetry calls = new IdempotentRetry(context, eventLoop, supervision, options.leaseTtl());
         this.claims = new ShardClaims(eventLoop, calls, namespace, peer.peerId());
         this.lease = new WorkerLease(
@@ -166,7 +165,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
                 context,
                 eventLoop,
                 supervision,
-                new HandlerCalls(handler, threads, eventLoop),
+                handlerCalls,
                 claims,
                 new SlotReports(claims, options.startTimeout(), options.prepareTimeout()),
                 heldShards,
@@ -468,7 +467,6 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
                 removeWhenIdle = true;
                 feed.close();
                 lease.close();
-                threads.removeThreadLimit();
                 slots.suspend();
                 slots.stopClaiming();
                 transitionTo(State.CLOSED);
@@ -498,7 +496,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
     public void close() {
         startClosing();
         var unused = removed.thenRun(supervision::close);
-        if (threads.isHandlerThread()) {
+        if (handlerCalls.isHandlerThread()) {
             // A handler that waited here would wait for itself.
             return;
         }

@@ -47,7 +47,6 @@ class ClientContextTest {
         }
     }
 
-    /** Without a stack trace, Java 17's launcher for source files fails instead of printing the error. */
     @Test
     void load_ofAMissingFolder_showsTheCaller() {
         assertThatThrownBy(() -> ClientContext.load(directory.resolve("missing")))

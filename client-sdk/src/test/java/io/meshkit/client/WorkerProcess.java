@@ -188,6 +188,11 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerReference {
     }
 
     @Override
+    public Executor handlers() {
+        return Runnable::run;
+    }
+
+    @Override
     public Executor background() {
         return Runnable::run;
     }

@@ -56,7 +56,7 @@ public record AuthorityFile(Path file, QuorumAuthority kind, String quorumId) {
             // The client CA and the first Raft CA, whose keys no node has, are replaced in place, because ca.pem must
             // begin with the client CA. The other kinds stay in the order in which they were added.
             Collections.swap(
-                    certificates, certificates.indexOf(retiredCas.get(0)), certificates.indexOf(successor.get()));
+                    certificates, certificates.indexOf(retiredCas.getFirst()), certificates.indexOf(successor.get()));
         }
         certificates.removeAll(retiredCas);
         replace(file, certificates.stream().map(Pem::encode).collect(Collectors.joining()));

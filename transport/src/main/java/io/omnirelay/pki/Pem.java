@@ -48,7 +48,7 @@ public final class Pem {
      * @throws CertificateException if there is none
      */
     public static X509Certificate certificate(String pem) throws CertificateException {
-        return certificates(pem).get(0);
+        return certificates(pem).getFirst();
     }
 
     /**

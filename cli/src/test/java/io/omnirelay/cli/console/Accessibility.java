@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /** What programs can tell of a page's accessibility: the rules of axe-core, and Chromium's tree. Neither is a screen reader. */
 final class Accessibility {
-    private static final String AXE = "/META-INF/resources/webjars/axe-core/4.6.3/axe.min.js";
-
     /** Roles that mean nothing to a listener without a name. */
     private static final Set<String> NAMED = Set.of(
             "button",
@@ -33,9 +30,7 @@ final class Accessibility {
     /** What is wrong with the page as it is, on a dark phone and on a light desktop. */
     static List<String> faults(Browser browser) throws IOException {
         if (browser.eval("typeof axe").equals("undefined")) {
-            try (InputStream script = Accessibility.class.getResourceAsStream(AXE)) {
-                browser.run(new String(script.readAllBytes(), StandardCharsets.UTF_8));
-            }
+            browser.run(Files.readString(NpmPackages.assumeInstalled("axe-core").resolve("axe.min.js")));
         }
         browser.show(390, 800, true);
         List<String> faults = new ArrayList<>(violations(browser));

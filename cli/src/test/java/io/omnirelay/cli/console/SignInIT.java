@@ -1,7 +1,6 @@
 package io.omnirelay.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.meshkit.testing.Await;
 import io.omnirelay.cli.Cli;
@@ -149,14 +148,11 @@ class SignInIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Path installed = HOME.resolveSibling("oidc-provider");
-        assumeTrue(
-                Files.isDirectory(installed.resolve("node_modules")),
-                "the provider is not installed (with Node.js 26: cli/src/test/oidc-provider/install)");
-        Browser.assumeInstalled("node", "nodejs, in version 26");
+        NpmPackages.assumeInstalled("oidc-provider");
+        Path installed = NpmPackages.DIRECTORY;
         browser = Browser.open(directory.resolve("profile"));
         Files.copy(
-                Path.of("src/test/oidc-provider/provider.js"),
+                Path.of("src/test/npm/provider.js"),
                 installed.resolve("provider.js"),
                 StandardCopyOption.REPLACE_EXISTING);
         provider = Running.start(new ProcessBuilder("node", "provider.js", Integer.toString(PROVIDER_PORT), CONSOLE)

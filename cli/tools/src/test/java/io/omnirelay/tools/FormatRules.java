@@ -39,14 +39,14 @@ final class FormatRules {
                 .dependOnClassesThat(resideInAPackage("org.yaml..").and(DescribedPredicate.not(results)));
     }
 
-    /** The codec of protobuf messages streams them, and has Jackson's generator in its released signatures. */
+    /** The codec of protobuf messages streams them with Jackson. */
     private static ArchRule jackson() {
         return noClasses()
                 .that()
                 .resideOutsideOfPackages(PACKAGE, "io.omnirelay.transport.json")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("com.fasterxml..");
+                .resideInAPackage("tools.jackson..");
     }
 
     /** Other packages may use Gson's trees, and convert between those and their own classes. */

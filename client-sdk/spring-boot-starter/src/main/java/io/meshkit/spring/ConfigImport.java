@@ -53,7 +53,7 @@ final class ConfigImport extends ConfigDataResource {
     }
 
     boolean isForProfile(String document) {
-        return !document.equals(documents.get(0));
+        return !document.equals(documents.getFirst());
     }
 
     /**
@@ -76,6 +76,6 @@ final class ConfigImport extends ConfigDataResource {
 
     @Override
     public String toString() {
-        return ConfigImportResolver.PREFIX + documents.get(0);
+        return ConfigImportResolver.PREFIX + documents.getFirst();
     }
 }

@@ -165,7 +165,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
     }
 
     private static MeshKitSettingException importFailed(ConfigImport resource, String name, RegistryException cause) {
-        String baseName = resource.documents.get(0);
+        String baseName = resource.documents.getFirst();
         String action = switch (cause.code()) {
             case NOT_FOUND ->
                 "Create it with omnirelay mesh config put NAME -f FILE, or import optional:" + resource + ".";

@@ -111,7 +111,7 @@ final class ConfigUpdates {
                 return true;
             } catch (Rejection e) {
                 if (group.size() == 1) {
-                    reasons.put(group.get(0), String.valueOf(e.getMessage()));
+                    reasons.put(group.getFirst(), String.valueOf(e.getMessage()));
                 }
             }
         }

@@ -55,9 +55,7 @@ final class ServerProcess implements AutoCloseable {
         this.process = process;
         this.commands = process.getOutputStream();
         this.errors = ErrorOutput.read(process.getErrorStream());
-        Thread reader = new Thread(this::readResponses, "meshkit-test-registry");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform().name("meshkit-test-registry").daemon().start(this::readResponses);
     }
 
     /**
@@ -67,7 +65,7 @@ final class ServerProcess implements AutoCloseable {
      * @throws IOException if it fails to start
      */
     static ServerProcess start(Path directory) throws IOException {
-        Path home = JavaHomes.findSuitable();
+        Path home = Path.of(System.getProperty("java.home"));
         Path java = home.resolve("bin").resolve(isWindows() ? "java.exe" : "java");
         ServerFiles files = ServerFiles.unpackIfNeeded();
         List<String> command = new ArrayList<>(List.of(java.toString()));

@@ -99,9 +99,7 @@ class TestRegistryIT {
 
     @Test
     void whatKeepsItFromStarting_isNamedInTheError(@TempDir Path directory) throws Exception {
-        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17.0.9\"\n");
-        assertNamed(JavaHomes.PROPERTY, directory.toString(), directory + " is not Java 25 or newer");
-        Path below = directory.resolve("release").resolve("cache");
+        Path below = Files.createFile(directory.resolve("file")).resolve("cache");
         assertNamed(ServerFiles.PROPERTY, below.toString(), "failed to unpack the server into " + below);
     }
 

@@ -6,7 +6,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
  * Works around a Ratis bug by capping the commit index of an AppendEntries request at its last entry, as the Raft paper
  * requires (figure 2, AppendEntries, step 5).
  *
- * <p>A leader that sends the log from its beginning names no previous entry. Ratis 3.3.0 reads that as "the previous
+ * <p>A leader that sends the log from its beginning names no previous entry. Ratis 3.3.1 reads that as "the previous
  * entry is 0", so a heartbeat commits whatever the follower has at index 0, and an append of n entries also commits the
  * entry after them. The follower could then apply an uncommitted entry of another leader and, since committed entries
  * are never replaced, could never catch up again.

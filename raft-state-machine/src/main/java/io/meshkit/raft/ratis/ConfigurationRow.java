@@ -32,6 +32,7 @@ final class ConfigurationRow {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationRow.class);
     private static final byte[] KEY = "configuration".getBytes(StandardCharsets.US_ASCII);
     private static final String FILE = "raft-meta.conf";
+    private static final String INITIAL_FILE = "raft-meta.bootstrap";
 
     /** The configurations that Ratis has reported but not applied, by log index. Some are never applied. */
     private final Map<Long, RaftConfigurationProto> pendingConfigurations = new ConcurrentHashMap<>();
@@ -63,10 +64,15 @@ final class ConfigurationRow {
      * @param applied the position of the last entry applied to the store
      */
     static void restore(StoreView store, LogPosition applied, Path directory) throws IOException {
+        // Until the log has a configuration, the settings name the members. Ratis keeps a copy of them without a
+        // checksum,
+        // and would prefer it to the settings of a member that rejoins, or refuse settings that were corrected.
+        Files.deleteIfExists(directory.resolve(INITIAL_FILE));
         byte[] row = store.get(AppliedRow.TABLE, KEY);
         if (row == null) {
-            if (applied.index() < 0) {
-                // Nothing has been purged, so the log has every configuration.
+            // If nothing has been purged, the log has every configuration. Ratis does not start with an unreadable
+            // file.
+            if (applied.index() < 0 || readRatisFile(directory).isEmpty()) {
                 Files.deleteIfExists(directory.resolve(FILE));
             }
             return;

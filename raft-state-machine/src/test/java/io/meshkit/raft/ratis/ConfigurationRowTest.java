@@ -72,6 +72,13 @@ class ConfigurationRowTest {
     }
 
     @Test
+    void storeWithoutTheRow_losesAnUnreadableFile() throws IOException {
+        Files.write(file(), new byte[] {-1, -1, -1});
+        restore(9);
+        assertThat(file()).doesNotExist();
+    }
+
+    @Test
     void fileWithOtherMembersAtTheSameIndex_isReplaced() throws IOException {
         apply(7, 3);
         write(configuration(7, 2));

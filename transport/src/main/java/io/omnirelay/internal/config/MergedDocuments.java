@@ -38,7 +38,7 @@ public record MergedDocuments(JsonElement tree, List<JsonElement> inactiveDocume
         documents.forEach(
                 document -> (activation.isActive(document) ? activeDocuments : inactiveDocuments).add(document));
         if (activeDocuments.size() == 1) {
-            return new MergedDocuments(activeDocuments.get(0), inactiveDocuments, false);
+            return new MergedDocuments(activeDocuments.getFirst(), inactiveDocuments, false);
         }
         activeDocuments.replaceAll(
                 document -> YamlTags.untagged(document) instanceof JsonObject plain ? plain : document);

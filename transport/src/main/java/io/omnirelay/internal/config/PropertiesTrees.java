@@ -61,7 +61,7 @@ final class PropertiesTrees {
                 parts.add(new StringBuilder());
                 isSeparatorPending = false;
             }
-            parts.get(parts.size() - 1).append(line).append('\n');
+            parts.getLast().append(line).append('\n');
             // A line that ends in an odd number of backslashes continues on the next one.
             isContinued = line.replace("\\\\", "").endsWith("\\");
             commentPrefix = 0;

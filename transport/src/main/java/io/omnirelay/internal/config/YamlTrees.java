@@ -85,14 +85,14 @@ final class YamlTrees {
     private boolean isTemplate(MappingNode mapping) {
         // The key has no value, and its opening brace directly follows the outer one in the source.
         return mapping.getValue().size() == 1
-                && mapping.getValue().get(0).getKeyNode() instanceof MappingNode key
-                && mapping.getValue().get(0).getValueNode().getTag().equals(Tag.NULL)
+                && mapping.getValue().getFirst().getKeyNode() instanceof MappingNode key
+                && mapping.getValue().getFirst().getValueNode().getTag().equals(Tag.NULL)
                 && key.getStartMark().getIndex() > mapping.getStartMark().getIndex()
                 && source[key.getStartMark().getIndex() - 1] == '{';
     }
 
     private String templateText(MappingNode mapping) {
-        int start = mapping.getValue().get(0).getKeyNode().getStartMark().getIndex() - 1;
+        int start = mapping.getValue().getFirst().getKeyNode().getStartMark().getIndex() - 1;
         int length = mapping.getEndMark().getIndex() - start;
         return length <= TEMPLATE_CHARS_MAX
                 ? new String(source, start, length)

@@ -56,6 +56,6 @@ public final class ValidTimes {
     }
 
     private static long clampSeconds(long seconds) {
-        return Math.max(-SECONDS_MAX, Math.min(SECONDS_MAX, seconds));
+        return Math.clamp(seconds, -SECONDS_MAX, SECONDS_MAX);
     }
 }

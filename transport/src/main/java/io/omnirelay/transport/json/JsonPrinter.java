@@ -1,11 +1,11 @@
 package io.omnirelay.transport.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.FieldMask;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.ListValue;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
@@ -16,13 +16,14 @@ import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.FieldMaskUtil;
 import com.google.protobuf.util.Timestamps;
 import io.omnirelay.transport.internal.ValidTimes;
-import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Writes a protobuf message to a Jackson generator, for {@link ProtoJson}. The output is proto3 JSON, except that
@@ -33,7 +34,7 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
     /** 2^53. Whole doubles below it are printed without a fraction. */
     private static final double EXACT_INTEGER_MAX = 9_007_199_254_740_992.0;
 
-    void writeMessage(MessageOrBuilder message) throws IOException {
+    void writeMessage(MessageOrBuilder message) {
         switch (WellKnown.of(message.getDescriptorForType())) {
             case TIMESTAMP -> json.writeString(formatTimestamp(toGenerated(message, Timestamp.getDefaultInstance())));
             case DURATION ->
@@ -62,32 +63,32 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
      * Parses the fields that a service has passed on in serialized form, which are stored as unknown fields. Parsing
      * each message just before it is printed keeps only one of them in memory in parsed form.
      */
-    private static MessageOrBuilder withEncodedFieldsParsed(MessageOrBuilder message) throws IOException {
+    private static MessageOrBuilder withEncodedFieldsParsed(MessageOrBuilder message) {
         return message instanceof Message builtMessage
                         && builtMessage.getUnknownFields().getSerializedSize() > 0
-                ? builtMessage.getParserForType().parseFrom(builtMessage.toByteString())
+                ? reparse(builtMessage, builtMessage)
                 : message;
     }
 
-    private void writeObject(MessageOrBuilder message) throws IOException {
+    private void writeObject(MessageOrBuilder message) {
         json.writeStartObject();
         for (MessageFields.NamedField namedField :
                 MessageFields.of(message.getDescriptorForType()).inOrder()) {
             FieldDescriptor field = namedField.field();
             if (field.isRepeated()) {
                 if (printDefaults || message.getRepeatedFieldCount(field) > 0) {
-                    json.writeFieldName(namedField.name());
+                    json.writeName(namedField.name());
                     writeRepeated(field, message.getField(field));
                 }
             } else if (message.hasField(field) || (printDefaults && !field.hasPresence())) {
-                json.writeFieldName(namedField.name());
+                json.writeName(namedField.name());
                 writeSingle(field, message.getField(field));
             }
         }
         json.writeEndObject();
     }
 
-    private void writeRepeated(FieldDescriptor field, Object elements) throws IOException {
+    private void writeRepeated(FieldDescriptor field, Object elements) {
         if (field.isMapField()) {
             writeMap(field, (List<?>) elements);
             return;
@@ -99,7 +100,7 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
         json.writeEndArray();
     }
 
-    private void writeMap(FieldDescriptor field, List<?> entries) throws IOException {
+    private void writeMap(FieldDescriptor field, List<?> entries) {
         FieldDescriptor key = field.getMessageType().findFieldByNumber(1);
         FieldDescriptor value = field.getMessageType().findFieldByNumber(2);
         Map<String, Object> sortedEntries = new TreeMap<>();
@@ -108,7 +109,7 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
         }
         json.writeStartObject();
         for (Map.Entry<String, Object> entry : sortedEntries.entrySet()) {
-            json.writeFieldName(entry.getKey());
+            json.writeName(entry.getKey());
             writeSingle(value, entry.getValue());
         }
         json.writeEndObject();
@@ -122,7 +123,7 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
         };
     }
 
-    private void writeSingle(FieldDescriptor field, Object value) throws IOException {
+    private void writeSingle(FieldDescriptor field, Object value) {
         switch (field.getType()) {
             case INT32, SINT32, SFIXED32 -> json.writeNumber((Integer) value);
             case INT64, SINT64, SFIXED64 -> json.writeNumber((Long) value);
@@ -145,7 +146,7 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
         }
     }
 
-    private void writeEnum(EnumValueDescriptor value) throws IOException {
+    private void writeEnum(EnumValueDescriptor value) {
         if (value.getType().getFullName().equals("google.protobuf.NullValue")) {
             json.writeNull();
             return;
@@ -158,7 +159,7 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
         }
     }
 
-    private void writeNumber(double value) throws IOException {
+    private void writeNumber(double value) {
         if (Double.isNaN(value) || Double.isInfinite(value)) {
             json.writeString(Double.toString(value));
         } else if (value == Math.rint(value) && Math.abs(value) < EXACT_INTEGER_MAX && !isNegativeZero(value)) {
@@ -168,7 +169,7 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
         }
     }
 
-    private void writeNumber(float value) throws IOException {
+    private void writeNumber(float value) {
         if (Float.isNaN(value) || Float.isInfinite(value) || value == Math.rint(value)) {
             writeNumber((double) value);
         } else {
@@ -180,22 +181,22 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
         return value == 0 && 1 / value < 0;
     }
 
-    private void writeMember(MessageOrBuilder message, String field, String name) throws IOException {
+    private void writeMember(MessageOrBuilder message, String field, String name) {
         FieldDescriptor descriptor = message.getDescriptorForType().findFieldByName(field);
-        json.writeFieldName(name);
+        json.writeName(name);
         writeSingle(descriptor, message.getField(descriptor));
     }
 
-    private void writeStruct(Struct struct) throws IOException {
+    private void writeStruct(Struct struct) {
         json.writeStartObject();
         for (Map.Entry<String, Value> field : new TreeMap<>(struct.getFieldsMap()).entrySet()) {
-            json.writeFieldName(field.getKey());
+            json.writeName(field.getKey());
             writeValue(field.getValue());
         }
         json.writeEndObject();
     }
 
-    private void writeList(ListValue list) throws IOException {
+    private void writeList(ListValue list) {
         json.writeStartArray();
         for (Value element : list.getValuesList()) {
             writeValue(element);
@@ -203,7 +204,7 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
         json.writeEndArray();
     }
 
-    private void writeValue(Value value) throws IOException {
+    private void writeValue(Value value) {
         switch (value.getKindCase()) {
             case NUMBER_VALUE -> writeNumber(value.getNumberValue());
             case STRING_VALUE -> json.writeString(value.getStringValue());
@@ -216,12 +217,20 @@ record JsonPrinter(JsonGenerator json, boolean printDefaults) {
 
     /** Converts a well-known message, which may be a {@code DynamicMessage}, to its generated class. */
     @SuppressWarnings("unchecked")
-    private static <T extends Message> T toGenerated(MessageOrBuilder message, T type) throws IOException {
+    private static <T extends Message> T toGenerated(MessageOrBuilder message, T type) {
         if (type.getClass().isInstance(message)) {
             return (T) message;
         }
         Message builtMessage = message instanceof Message m ? m : ((Message.Builder) message).buildPartial();
-        return (T) type.getParserForType().parseFrom(builtMessage.toByteString());
+        return (T) reparse(builtMessage, type);
+    }
+
+    private static Message reparse(Message message, Message type) {
+        try {
+            return type.getParserForType().parseFrom(message.toByteString());
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Formats like {@link Timestamps#toString}, which is avoided because it creates a formatter per virtual thread. */

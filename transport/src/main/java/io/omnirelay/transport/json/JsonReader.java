@@ -1,9 +1,5 @@
 package io.omnirelay.transport.json;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -14,13 +10,17 @@ import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.Value;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamLocation;
 
 /**
  * Parses one JSON document into a protobuf builder, for {@link ProtoJson}. Parsing is strict, and an error names the
@@ -60,7 +60,8 @@ final class JsonReader {
         if (!UnsafeByteOperations.unsafeWrap(source).isValidUtf8()) {
             throw invalidRequest("the JSON text is not valid UTF-8", "");
         }
-        try (JsonParser json = ProtoJson.FACTORY.createParser(new String(source, StandardCharsets.UTF_8))) {
+        try (JsonParser json =
+                ProtoJson.FACTORY.createParser(ObjectReadContext.empty(), new String(source, StandardCharsets.UTF_8))) {
             if (json.nextToken() == null) {
                 throw invalidRequest("the JSON text is empty", "");
             }
@@ -68,14 +69,12 @@ final class JsonReader {
             if (json.nextToken() != null) {
                 throw invalidRequest(positionPrefix(json) + "there is more text after the JSON document", "");
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw invalidRequest(describeSyntaxError(e), "");
-        } catch (IOException e) {
-            throw invalidRequest("the JSON text cannot be read: " + e.getMessage(), "");
         }
     }
 
-    private void readMessage(JsonParser json, Message.Builder builder, @Nullable String maskPrefix) throws IOException {
+    private void readMessage(JsonParser json, Message.Builder builder, @Nullable String maskPrefix) {
         WellKnown kind = WellKnown.of(builder.getDescriptorForType());
         if (kind == WellKnown.NONE) {
             readObject(json, builder, maskPrefix);
@@ -88,12 +87,12 @@ final class JsonReader {
         }
     }
 
-    private void readObject(JsonParser json, Message.Builder builder, @Nullable String maskPrefix) throws IOException {
+    private void readObject(JsonParser json, Message.Builder builder, @Nullable String maskPrefix) {
         expect(json, JsonToken.START_OBJECT, "an object");
         Descriptor type = builder.getDescriptorForType();
         MessageFields fields = MessageFields.of(type);
         Set<Object> seenFields = new HashSet<>();
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
             FieldDescriptor field = fields.find(name);
             int previousPathLength = pushPath(name);
             if (field == null) {
@@ -113,8 +112,8 @@ final class JsonReader {
         }
     }
 
-    private void readField(JsonParser json, Message.Builder builder, FieldDescriptor field, @Nullable String maskPrefix)
-            throws IOException {
+    private void readField(
+            JsonParser json, Message.Builder builder, FieldDescriptor field, @Nullable String maskPrefix) {
         boolean isObject = maskPrefix != null && json.currentToken() == JsonToken.START_OBJECT;
         // A field mask lists a nested message's members, and not the message itself, in a patch and for the metadata.
         boolean tracksMembers = isObject
@@ -143,7 +142,7 @@ final class JsonReader {
         }
     }
 
-    private void readArray(JsonParser json, Message.Builder builder, FieldDescriptor field) throws IOException {
+    private void readArray(JsonParser json, Message.Builder builder, FieldDescriptor field) {
         expect(json, JsonToken.START_ARRAY, "an array");
         int index = 0;
         while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -158,12 +157,12 @@ final class JsonReader {
     }
 
     /** Reads a map field. A merge patch records its keys under {@code patchPrefix}, which is null in other cases. */
-    private void readMap(JsonParser json, Message.Builder builder, FieldDescriptor field, @Nullable String patchPrefix)
-            throws IOException {
+    private void readMap(
+            JsonParser json, Message.Builder builder, FieldDescriptor field, @Nullable String patchPrefix) {
         expect(json, JsonToken.START_OBJECT, "an object");
         FieldDescriptor keyField = field.getMessageType().findFieldByNumber(1);
         FieldDescriptor valueField = field.getMessageType().findFieldByNumber(2);
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
             int previousPathLength = pushPath(name);
             Message.Builder entry = builder.newBuilderForField(field);
             try {
@@ -188,7 +187,7 @@ final class JsonReader {
         }
     }
 
-    private Object readValue(JsonParser json, Message.Builder parent, FieldDescriptor field) throws IOException {
+    private Object readValue(JsonParser json, Message.Builder parent, FieldDescriptor field) {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             Message.Builder fieldBuilder = parent.newBuilderForField(field);
             readMessage(json, fieldBuilder, null);
@@ -197,7 +196,7 @@ final class JsonReader {
         return readScalar(json, field);
     }
 
-    Object readScalar(JsonParser json, FieldDescriptor field) throws IOException {
+    Object readScalar(JsonParser json, FieldDescriptor field) {
         try {
             return switch (json.currentToken()) {
                 case VALUE_NULL -> {
@@ -207,12 +206,12 @@ final class JsonReader {
                     yield NullValue.NULL_VALUE.getValueDescriptor();
                 }
                 case VALUE_TRUE, VALUE_FALSE -> Scalars.ofBoolean(field, json.currentToken() == JsonToken.VALUE_TRUE);
-                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Scalars.ofNumber(field, json.getText());
-                case VALUE_STRING -> Scalars.ofString(field, requireWellFormed(json, json.getText()));
+                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Scalars.ofNumber(field, json.getString());
+                case VALUE_STRING -> Scalars.ofString(field, requireWellFormed(json, json.getString()));
                 default -> throw new IllegalArgumentException("must be " + Scalars.describe(field));
             };
         } catch (IllegalArgumentException e) {
-            throw parseError(json, String.valueOf(e.getMessage()), Scalars.hint(field, json.getText()));
+            throw parseError(json, String.valueOf(e.getMessage()), Scalars.hint(field, json.getString()));
         }
     }
 
@@ -246,7 +245,7 @@ final class JsonReader {
         return type.getFullName().equals(NullValue.getDescriptor().getFullName());
     }
 
-    private void expect(JsonParser json, JsonToken token, String description) throws IOException {
+    private void expect(JsonParser json, JsonToken token, String description) {
         if (json.currentToken() != token) {
             throw parseError(json, "must be " + description, "");
         }
@@ -277,11 +276,11 @@ final class JsonReader {
         return positionPrefix(json.currentTokenLocation());
     }
 
-    private static String positionPrefix(JsonLocation location) {
+    private static String positionPrefix(TokenStreamLocation location) {
         return "line " + location.getLineNr() + ", column " + location.getColumnNr() + ": ";
     }
 
-    private static String describeSyntaxError(JsonProcessingException e) {
+    private static String describeSyntaxError(JacksonException e) {
         String message = String.valueOf(e.getOriginalMessage());
         return e.getLocation() == null ? "malformed JSON: " + message : positionPrefix(e.getLocation()) + message;
     }

@@ -1,15 +1,16 @@
 package io.omnirelay.transport.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
 import io.omnirelay.transport.internal.UnicodeLineBreaks;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
 
 /**
  * Helpers for writing JSON that is not a protobuf message: they run a Jackson generator into a string, or quote a
@@ -23,26 +24,35 @@ public final class JsonText {
     /** A callback that writes one JSON value to the generator. */
     @FunctionalInterface
     public interface Value {
-        void write(JsonGenerator json) throws IOException;
+        void write(JsonGenerator json);
     }
 
     /** Returns the value as JSON indented by two spaces, with {@code \n} line ends on every platform. */
     public static String indented(Value value) {
         DefaultIndenter indenter = new DefaultIndenter("  ", "\n");
         DefaultPrettyPrinter printer = new DefaultPrettyPrinter(
-                        Separators.createDefaultInstance().withObjectFieldValueSpacing(Separators.Spacing.AFTER))
+                        Separators.createDefaultInstance().withObjectNameValueSpacing(Separators.Spacing.AFTER))
                 .withObjectIndenter(indenter)
                 .withArrayIndenter(indenter);
-        return text(json -> value.write(json.setPrettyPrinter(printer)));
+        return text(printer, value);
     }
 
     /** Returns the value as JSON on one line. */
     public static String text(Value value) {
+        return text(null, value);
+    }
+
+    /** Returns the value as JSON with the printer's layout, or on one line if there is no printer. */
+    public static String text(@Nullable PrettyPrinter printer, Value value) {
+        ObjectWriteContext layout = new ObjectWriteContext.Base() {
+            @Override
+            public @Nullable PrettyPrinter getPrettyPrinter() {
+                return printer;
+            }
+        };
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+        try (JsonGenerator json = FACTORY.createGenerator(layout, text)) {
             value.write(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return text.toString();
     }

@@ -1,16 +1,14 @@
 package io.omnirelay.transport.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Converts protobuf messages to and from JSON. The format is proto3 JSON with three changes that make it easier for
@@ -40,7 +38,7 @@ public final class ProtoJson {
     static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             // Otherwise the factory keeps thousands of the member names that clients have sent, of any length.
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(DEPTH_MAX)
                     .maxNumberLength(NUMBER_CHARS_MAX)
@@ -59,35 +57,23 @@ public final class ProtoJson {
 
     /** Returns the message as UTF-8 JSON, including fields with default values. */
     public static byte[] print(MessageOrBuilder message) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(512);
-        try {
-            print(message, Defaults.PRINT, out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toByteArray();
+        return utf8(message, Defaults.PRINT).toByteArray();
     }
 
     public static String printToString(MessageOrBuilder message, Defaults defaults) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(512);
-        try {
-            print(message, defaults, out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toString(StandardCharsets.UTF_8);
+        return utf8(message, defaults).toString(StandardCharsets.UTF_8);
     }
 
-    /** Writes the message as UTF-8 JSON, and leaves the stream open. */
-    public static void print(MessageOrBuilder message, Defaults defaults, OutputStream out) throws IOException {
-        try (JsonGenerator json = FACTORY.createGenerator(out)) {
-            json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
-            new JsonPrinter(json, defaults == Defaults.PRINT).writeMessage(message);
+    private static ByteArrayOutputStream utf8(MessageOrBuilder message, Defaults defaults) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(512);
+        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
+            print(message, defaults, json);
         }
+        return out;
     }
 
     /** Writes the message as one value of a larger document. */
-    public static void print(MessageOrBuilder message, Defaults defaults, JsonGenerator json) throws IOException {
+    public static void print(MessageOrBuilder message, Defaults defaults, JsonGenerator json) {
         new JsonPrinter(json, defaults == Defaults.PRINT).writeMessage(message);
     }
 

@@ -1,7 +1,5 @@
 package io.omnirelay.transport.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.FieldMask;
@@ -17,6 +15,8 @@ import java.io.IOException;
 import java.text.ParseException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Parses protobuf's well-known types (timestamps, durations, field masks, {@code Struct}, wrappers and {@code Any})
@@ -30,13 +30,13 @@ public final class WellKnownReader {
 
     private WellKnownReader() {}
 
-    static void read(JsonParser json, WellKnown kind, Message.Builder builder, JsonReader reader) throws IOException {
+    static void read(JsonParser json, WellKnown kind, Message.Builder builder, JsonReader reader) {
         switch (kind) {
             case TIMESTAMP, DURATION, FIELD_MASK -> {
                 if (json.currentToken() != JsonToken.VALUE_STRING) {
                     throw new IllegalArgumentException("must be a string");
                 }
-                ofText(kind, builder, reader.requireWellFormed(json, json.getText()));
+                ofText(kind, builder, reader.requireWellFormed(json, json.getString()));
             }
             case STRUCT -> builder.mergeFrom(convert(readStruct(json, reader), builder));
             case VALUE -> builder.mergeFrom(convert(readValue(json, reader), builder));
@@ -106,12 +106,12 @@ public final class WellKnownReader {
         return FieldMaskUtil.fromJsonString(text);
     }
 
-    private static Struct readStruct(JsonParser json, JsonReader reader) throws IOException {
+    private static Struct readStruct(JsonParser json, JsonReader reader) {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             throw new IllegalArgumentException("must be an object");
         }
         Struct.Builder struct = Struct.newBuilder();
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
             reader.requireWellFormed(json, name);
             json.nextToken();
             struct.putFields(name, readValue(json, reader));
@@ -119,7 +119,7 @@ public final class WellKnownReader {
         return struct.build();
     }
 
-    private static ListValue readList(JsonParser json, JsonReader reader) throws IOException {
+    private static ListValue readList(JsonParser json, JsonReader reader) {
         if (json.currentToken() != JsonToken.START_ARRAY) {
             throw new IllegalArgumentException("must be an array");
         }
@@ -130,14 +130,14 @@ public final class WellKnownReader {
         return list.build();
     }
 
-    private static Value readValue(JsonParser json, JsonReader reader) throws IOException {
+    private static Value readValue(JsonParser json, JsonReader reader) {
         Value.Builder value = Value.newBuilder();
         switch (json.currentToken()) {
             case VALUE_NULL -> value.setNullValue(NullValue.NULL_VALUE);
             case VALUE_TRUE -> value.setBoolValue(true);
             case VALUE_FALSE -> value.setBoolValue(false);
-            case VALUE_STRING -> value.setStringValue(reader.requireWellFormed(json, json.getText()));
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> value.setNumberValue(FreeNumbers.parse(json.getText()));
+            case VALUE_STRING -> value.setStringValue(reader.requireWellFormed(json, json.getString()));
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> value.setNumberValue(FreeNumbers.parse(json.getString()));
             case START_OBJECT -> value.setStructValue(readStruct(json, reader));
             case START_ARRAY -> value.setListValue(readList(json, reader));
             default -> throw new IllegalArgumentException("must be a JSON value");
@@ -145,11 +145,11 @@ public final class WellKnownReader {
         return value.build();
     }
 
-    private static void readAny(JsonParser json, Message.Builder builder, JsonReader reader) throws IOException {
+    private static void readAny(JsonParser json, Message.Builder builder, JsonReader reader) {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             throw new IllegalArgumentException("must be an object");
         }
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
             int number = switch (name) {
                 case "@type" -> 1;
                 case "value" -> 2;

@@ -103,9 +103,9 @@ public final class OpenApi {
         if (!operationIds.add(binding.operationId())) {
             throw new IllegalArgumentException("two RPCs would share the operationId " + binding.operationId());
         }
-        List<String> names = pathNames.computeIfAbsent(binding.pathWithoutNames(), unused -> binding.variableNames());
+        List<String> names = pathNames.computeIfAbsent(binding.pathWithoutNames(), _ -> binding.variableNames());
         String path = binding.path(names);
-        Map<String, Object> pathItem = paths.computeIfAbsent(path, unused -> new Mapping());
+        Map<String, Object> pathItem = paths.computeIfAbsent(path, _ -> new Mapping());
         if (pathItem.putIfAbsent(binding.method(), operations.buildOperation(binding, names)) != null) {
             throw new IllegalArgumentException("duplicate route " + binding.method() + " " + path + ", also bound by "
                     + binding.rpc().getFullName());

@@ -139,7 +139,7 @@ final class Operations {
         FieldDescriptor field = path.last();
         requestHeaders.computeIfAbsent(
                 field.getFullName(),
-                unused -> parameter("header", path.header(), field, "").with("schema", schemas.valueSchema(field)));
+                _ -> parameter("header", path.header(), field, "").with("schema", schemas.valueSchema(field)));
         return Mapping.of("$ref", "#/components/parameters/" + field.getFullName());
     }
 

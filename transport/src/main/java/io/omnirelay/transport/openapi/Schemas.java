@@ -115,7 +115,7 @@ final class Schemas {
         schema.withUnlessEmpty("properties", properties);
         List<OneofDescriptor> oneofs = type.getRealOneofs();
         if (oneofs.size() == 1
-                && oneofs.get(0).getFieldCount() == type.getFields().size()) {
+                && oneofs.getFirst().getFieldCount() == type.getFields().size()) {
             schema.put("maxProperties", 1);
         }
         if (type.getOptions().getDeprecated()) {
@@ -141,7 +141,7 @@ final class Schemas {
         if (name.equals("google.protobuf.NullValue")) {
             return Mapping.of("type", "null");
         }
-        byName.computeIfAbsent(name, unused -> {
+        byName.computeIfAbsent(name, _ -> {
             EnumNames names = EnumNames.of(type);
             return Mapping.of("type", "string")
                     .with("enum", names.choices())

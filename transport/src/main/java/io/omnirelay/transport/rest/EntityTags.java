@@ -42,7 +42,7 @@ final class EntityTags {
             for (String candidate : header.split(",")) {
                 String tag = candidate.trim();
                 if (tag.equals("*")) {
-                    return responseTags.get(0);
+                    return responseTags.getFirst();
                 }
                 for (String responseTag : responseTags) {
                     if (stripWeakPrefix(tag).equals(stripWeakPrefix(responseTag))) {

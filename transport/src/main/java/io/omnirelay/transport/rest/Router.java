@@ -146,7 +146,7 @@ final class Router<T> {
         variables.add(String.join("/", segments.subList(index, next)));
         T match = walk(node.variable, segments, next, verb, method, variables, allowedMethods);
         if (match == null) {
-            variables.remove(variables.size() - 1);
+            variables.removeLast();
         }
         return match;
     }

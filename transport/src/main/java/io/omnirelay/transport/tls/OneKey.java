@@ -39,7 +39,7 @@ public final class OneKey extends X509ExtendedKeyManager {
     }
 
     public boolean keyMatchesCertificate() {
-        return CertificateChecks.matches(key, chain.get(0));
+        return CertificateChecks.matches(key, chain.getFirst());
     }
 
     PrivateKey key() {

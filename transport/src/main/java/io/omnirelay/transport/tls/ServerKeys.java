@@ -34,7 +34,7 @@ final class ServerKeys extends X509ExtendedKeyManager {
         add(tls.main());
         for (TlsMaterial namedMaterial : tls.named()) {
             int index = add(namedMaterial);
-            List<String> names = dnsNames(keyManagers.get(index).chain().get(0));
+            List<String> names = dnsNames(keyManagers.get(index).chain().getFirst());
             if (names.isEmpty()) {
                 throw new IllegalArgumentException(
                         "an additional certificate has no DNS name, so clients cannot select it with SNI");

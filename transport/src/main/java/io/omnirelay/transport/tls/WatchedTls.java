@@ -176,7 +176,7 @@ public final class WatchedTls {
         LOG.info(
                 "TLS certificates of {} reloaded: {}, valid until {}",
                 name,
-                status.certificates().get(0).subject(),
+                status.certificates().getFirst().subject(),
                 status.expiry());
     }
 

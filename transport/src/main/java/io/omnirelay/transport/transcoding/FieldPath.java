@@ -55,7 +55,7 @@ public record FieldPath(List<FieldDescriptor> fields) {
     }
 
     public FieldDescriptor last() {
-        return fields.get(fields.size() - 1);
+        return fields.getLast();
     }
 
     /** Returns the path in JSON spelling, such as {@code updateMask}. */

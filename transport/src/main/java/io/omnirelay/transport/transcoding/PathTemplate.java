@@ -30,7 +30,7 @@ public record PathTemplate(String text, List<Segment> segments, String verb) {
         String path = hasVerb ? text.substring(0, colon) : text;
         List<Segment> segments = new ArrayList<>();
         for (String part : path.substring(1).split("/", -1)) {
-            if (!segments.isEmpty() && segments.get(segments.size() - 1).rest()) {
+            if (!segments.isEmpty() && segments.getLast().rest()) {
                 throw new IllegalArgumentException(
                         "a ** variable must be the last segment of a path template: " + text);
             }

@@ -16,7 +16,7 @@ public record ShortName(String json, String proto) {
 
     /** Returns the field's alias, or null if it has none or the alias is the name of another request field. */
     public static @Nullable ShortName of(FieldPath path) {
-        FieldDescriptor parentField = path.fields().get(0);
+        FieldDescriptor parentField = path.fields().getFirst();
         if (path.fields().size() != 2 || !ALIASED_PARENT_FIELDS.contains(parentField.getName())) {
             return null;
         }

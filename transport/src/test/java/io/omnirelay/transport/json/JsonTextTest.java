@@ -2,10 +2,11 @@ package io.omnirelay.transport.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 class JsonTextTest {
     @Test
@@ -20,9 +21,9 @@ class JsonTextTest {
             all.append(c);
         }
         String text = all.toString();
-        try (JsonParser parser = new JsonFactory().createParser(JsonText.quote(text))) {
+        try (JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), JsonText.quote(text))) {
             parser.nextToken();
-            assertThat(parser.getText()).isEqualTo(text);
+            assertThat(parser.getString()).isEqualTo(text);
         }
     }
 
@@ -36,12 +37,12 @@ class JsonTextTest {
     void indented_spacesAndLines() {
         assertThat(JsonText.indented(json -> {
                     json.writeStartObject();
-                    json.writeNumberField("a", 1);
-                    json.writeArrayFieldStart("b");
+                    json.writeNumberProperty("a", 1);
+                    json.writeArrayPropertyStart("b");
                     json.writeNumber(2);
                     json.writeNumber(3);
                     json.writeEndArray();
-                    json.writeArrayFieldStart("none");
+                    json.writeArrayPropertyStart("none");
                     json.writeEndArray();
                     json.writeEndObject();
                 }))

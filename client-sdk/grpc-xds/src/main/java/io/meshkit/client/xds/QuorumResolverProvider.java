@@ -73,7 +73,7 @@ public final class QuorumResolverProvider extends NameResolverProvider {
 
         @Override
         public String getServiceAuthority() {
-            return nodes.get(0).getAuthority();
+            return nodes.getFirst().getAuthority();
         }
 
         @Override

@@ -31,11 +31,8 @@ public final class RegistryCredentialsProvider extends XdsCredentialsProvider {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Reloads the certificate files, because workload certificates are renewed in place. */
-    private static final ScheduledExecutorService RELOAD_EXECUTOR = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "meshkit-xds-certificate");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final ScheduledExecutorService RELOAD_EXECUTOR = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("meshkit-xds-certificate").daemon().factory());
 
     @Override
     protected ChannelCredentials newChannelCredentials(@Nullable Map<String, ?> config) {

@@ -1,6 +1,7 @@
 package io.meshkit.client.internal.calls;
 
 import com.google.protobuf.Message;
+import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -260,7 +261,8 @@ public final class CallTask<Q extends Message, R extends Message>
                     method,
                     request,
                     headers,
-                    allowedNanos,
+                    (hooks.isBackground() ? MonitoredChannel.BACKGROUND : CallOptions.DEFAULT)
+                            .withDeadlineAfter(allowedNanos, TimeUnit.NANOSECONDS),
                     transfer);
         } catch (RuntimeException e) {
             attempt.cancel();

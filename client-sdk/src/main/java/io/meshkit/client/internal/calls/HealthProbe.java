@@ -2,7 +2,6 @@ package io.meshkit.client.internal.calls;
 
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.StringValue;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -43,7 +42,7 @@ final class HealthProbe extends ClientCall.Listener<Int32Value> {
         HealthProbe probe = new HealthProbe(callback);
         try {
             ClientCall<StringValue, Int32Value> call = channel.newCall(
-                    CHECK, CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+                    CHECK, MonitoredChannel.BACKGROUND.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
             call.start(probe, new Metadata());
             call.request(2);
             call.sendMessage(StringValue.of(HealthChecks.SERVICE));
@@ -68,7 +67,7 @@ final class HealthProbe extends ClientCall.Listener<Int32Value> {
     public void onClose(Status status, Metadata trailers) {
         NodeHealth.Status nodeStatus = switch (status.getCode()) {
             case OK -> serving ? NodeHealth.Status.SERVING : NodeHealth.Status.NOT_SERVING;
-            // A rejection also shows that the node responds. Nodes of older releases do not have this service.
+            // A rejection also shows that the node responds. A proxy may not forward this service.
             case NOT_FOUND, UNIMPLEMENTED, RESOURCE_EXHAUSTED, UNAUTHENTICATED, PERMISSION_DENIED ->
                 NodeHealth.Status.SERVING;
             default -> NodeHealth.Status.SILENT;

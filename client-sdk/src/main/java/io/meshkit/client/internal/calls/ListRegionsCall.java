@@ -1,6 +1,5 @@
 package io.meshkit.client.internal.calls;
 
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -40,7 +39,7 @@ final class ListRegionsCall {
             ClientCall<ListRegionsRequest, ListRegionsResponse> call = route.channel()
                     .newCall(
                             ReplicationServiceGrpc.getListRegionsMethod(),
-                            CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
+                            MonitoredChannel.BACKGROUND.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
             call.start(
                     new ClientCall.Listener<>() {
                         @Override

@@ -121,7 +121,7 @@ final class NodeChannels {
         Channel channel = channel(kind);
         return callChannels.computeIfAbsent(
                 kind,
-                unused -> sessionHeaders == null
+                _ -> sessionHeaders == null
                         ? channel
                         : new SessionChannel(channel, SessionOptions.DEFAULT, sessionHeaders));
     }

@@ -49,7 +49,7 @@ public final class WatchConnections {
 
     /** Reserves a stream on the first connection that has room, and gets its channel by the connection's index. */
     synchronized Reservation reserve(TransportKind kind, IntFunction<Channel> channels) {
-        List<AtomicInteger> counts = streamCounts.computeIfAbsent(kind, unused -> new ArrayList<>());
+        List<AtomicInteger> counts = streamCounts.computeIfAbsent(kind, _ -> new ArrayList<>());
         for (int index = 0; ; index++) {
             if (index == counts.size()) {
                 counts.add(new AtomicInteger());

@@ -134,7 +134,7 @@ public final class ReportSender {
             pendingSend = currentSend;
             removals = items.values().stream().map(ReportSender::removalOf).toList();
         }
-        return pendingSend.thenCompose(ignored -> send(removals));
+        return pendingSend.thenCompose(_ -> send(removals));
     }
 
     private static Item removalOf(Item item) {
@@ -205,8 +205,7 @@ public final class ReportSender {
             supervision.failed(problem);
             credentialRejected = Failures.isCredentialError(problem.code());
             awaitingNewCredential = problem.code() == ErrorCode.UNAUTHENTICATED;
-            pauseMs =
-                    credentialRejected ? REFUSED_PAUSE_MS : Math.min(PAUSE_MAX_MS, Math.max(PAUSE_MIN_MS, 2 * pauseMs));
+            pauseMs = credentialRejected ? REFUSED_PAUSE_MS : Math.clamp(2 * pauseMs, PAUSE_MIN_MS, PAUSE_MAX_MS);
             sendIn(withJitter(pauseMs));
             return;
         }

@@ -7,6 +7,7 @@ import io.meshkit.client.internal.threads.ApplicationCode;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,35 +16,43 @@ import org.jspecify.annotations.Nullable;
  * separate threads because it may block, and each outcome is passed back to the worker's serial event loop.
  */
 public final class HandlerCalls {
+    private static final ScopedValue<HandlerCalls> RUNNING = ScopedValue.newInstance();
+
     private final ShardHandler handler;
     private final ApplicationCode origin = ApplicationCode.ofCurrentThread();
-    private final HandlerThreads threads;
+    private final OwnerContext context;
     private final WorkerEventLoop eventLoop;
 
-    public HandlerCalls(ShardHandler handler, HandlerThreads threads, WorkerEventLoop eventLoop) {
+    public HandlerCalls(ShardHandler handler, OwnerContext context, WorkerEventLoop eventLoop) {
         this.handler = handler;
-        this.threads = threads;
+        this.context = context;
         this.eventLoop = eventLoop;
+    }
+
+    /** Returns true if the current thread is running this worker's handler. */
+    public boolean isHandlerThread() {
+        return RUNNING.isBound() && RUNNING.get() == this;
     }
 
     /** Calls the handler, and passes what it threw, or null, to the callback. */
     void prepare(IncomingShard shard, Consumer<@Nullable Throwable> callback) {
-        call(() -> handler.prepare(shard), callback);
+        call(context.handlers(), () -> handler.prepare(shard), callback);
     }
 
     void discard(IncomingShard shard, Consumer<@Nullable Throwable> callback) {
-        call(() -> handler.discard(shard), callback);
+        call(context.handlers(), () -> handler.discard(shard), callback);
     }
 
     void acquired(OwnedShard shard, Consumer<@Nullable Throwable> callback) {
-        call(() -> handler.acquired(shard), callback);
+        call(context.handlers(), () -> handler.acquired(shard), callback);
     }
 
     void lost(OwnedShard shard, Consumer<@Nullable Throwable> callback) {
-        call(() -> handler.lost(shard), callback);
+        // This stops work that must not go on, so it cannot wait until a virtual thread gets a carrier.
+        call(context.callbacks(), () -> handler.lost(shard), callback);
     }
 
-    private void call(ApplicationCode.Code code, Consumer<@Nullable Throwable> callback) {
+    private void call(Executor threads, ApplicationCode.Code code, Consumer<@Nullable Throwable> callback) {
         threads.execute(() -> {
             Throwable thrown = run(code);
             eventLoop.execute(() -> callback.accept(thrown));
@@ -51,8 +60,8 @@ public final class HandlerCalls {
     }
 
     private @Nullable Throwable run(ApplicationCode.Code code) {
-        Throwable thrown = origin.run(code);
-        // The thread goes on to the handler of another shard.
+        Throwable thrown = ScopedValue.where(RUNNING, this).call(() -> origin.run(code));
+        // The thread may go on to the handler of another shard.
         var unused = Thread.interrupted();
         return thrown;
     }
@@ -64,7 +73,7 @@ public final class HandlerCalls {
      * @param callback receives the stage's failure, or null
      */
     void released(OwnedShard shard, Runnable onReturned, Consumer<@Nullable Throwable> callback) {
-        threads.execute(() -> {
+        context.handlers().execute(() -> {
             CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
             Throwable thrown = run(() -> {
                 CompletionStage<?> stage = Objects.requireNonNull(

@@ -37,7 +37,7 @@ final class ProblemLog {
     /** Writes the warning, unless too many with the same topic were written recently. */
     void warn(String topicName, String message, @Nullable Throwable cause) {
         synchronized (this) {
-            Topic topic = topics.computeIfAbsent(topicName, unused -> new Topic());
+            Topic topic = topics.computeIfAbsent(topicName, _ -> new Topic());
             long now = nanoTime.getAsLong();
             if (topic.written == 0 || now - topic.periodStartNanos >= PERIOD_NANOS) {
                 topic.periodStartNanos = now;

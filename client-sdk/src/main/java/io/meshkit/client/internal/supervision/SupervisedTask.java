@@ -124,7 +124,7 @@ final class SupervisedTask {
             if (previous != null && previous.state() != severity) {
                 endIncidentLater(previous.state());
             }
-            Incident incident = incidents.computeIfAbsent(severity, unused -> new Incident());
+            Incident incident = incidents.computeIfAbsent(severity, _ -> new Incident());
             incident.generation++;
             if (incident.loggedKinds.isEmpty() && supervisor.nanoTime() - incident.lastEndNanos > 3 * QUIET_MAX_NANOS) {
                 incident.quietNanos = QUIET_MIN_NANOS;

@@ -44,10 +44,19 @@ public final class Callbacks {
         }
     }
 
-    /** Runs a listener or handler, never on the current thread. */
+    /** Runs a listener, never on the current thread. */
     public void executeListener(Runnable listener) {
+        ClientThreads.CALLBACKS.execute(onApplicationExecutor(listener));
+    }
+
+    /** Like {@link #executeListener}, but on a virtual thread if the application has no executor. */
+    public void executeHandler(Runnable handler) {
+        ClientThreads.HANDLERS.execute(onApplicationExecutor(handler));
+    }
+
+    private Runnable onApplicationExecutor(Runnable callback) {
         Executor executor = applicationExecutor;
-        ClientThreads.CALLBACKS.execute(executor == null ? listener : () -> submitOrTakeBack(executor, listener));
+        return executor == null ? callback : () -> submitOrTakeBack(executor, callback);
     }
 
     /** The application's executor may be stuck, or may discard tasks. A listener must still be called. */

@@ -1,6 +1,7 @@
 package io.meshkit.client.internal.threads;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -9,14 +10,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The thread pools that all clients of a process share. They grow on demand, and their daemon threads exit when idle.
+ * The threads that all clients of a process share. They are daemon threads, which start on demand and exit when idle.
  *
  * <p>A <em>client thread</em> works for the SDK itself. Keep-alives and retries depend on these threads, so a call that
  * one of them makes never waits long for the application's code. The other threads run callbacks, and count as the
  * application's own.
+ *
+ * <p>An application can occupy every carrier of the virtual threads. Calls, keep-alives and the notice that something
+ * was lost therefore use platform threads.
  */
 public final class ClientThreads {
     private static final long IDLE_SECONDS = 5;
+    private static final int RESPONSE_THREADS = 4;
 
     /** Client threads for the steps of background tasks, which may wait for a call. */
     public static final Executor BACKGROUND = pool(clientThreads("meshkit-background"));
@@ -24,14 +29,21 @@ public final class ClientThreads {
     /** Threads for the application's callbacks. */
     public static final Executor CALLBACKS = pool(applicationThreads("meshkit-callback"));
 
-    /** The threads that each client's {@link ElasticExecutor} for watches borrows. */
-    public static final Executor WATCHES = pool(applicationThreads("meshkit-watch"));
+    /** Runs the steps of watches, of which there may be thousands whose listeners block. */
+    public static final Executor WATCHES = virtualThreads("meshkit-watch");
+
+    /** Runs shard handlers, of which there may be thousands that block. */
+    static final Executor HANDLERS = virtualThreads("meshkit-handler");
 
     /**
-     * Handles the responses of all calls. The transports' own pools start a thread for each response that finds none
-     * idle. In a process that is short of CPU time, hundreds of those would starve the thread that reads the sockets.
+     * Handles the responses of the application's calls. The transports' own pools start a thread for each response that
+     * finds none idle. In a process that is short of CPU time, hundreds of those would starve the thread that reads the
+     * sockets.
      */
-    public static final Executor RESPONSES = new ElasticExecutor(pool(applicationThreads("meshkit-response")));
+    public static final Executor RESPONSES = fixedPool(applicationThreads("meshkit-response"));
+
+    /** The same for the SDK's own calls, which must go on while an application's stages block the other pool. */
+    public static final Executor BACKGROUND_RESPONSES = fixedPool(clientThreads("meshkit-background-response"));
 
     private ClientThreads() {}
 
@@ -77,5 +89,24 @@ public final class ClientThreads {
     private static Executor pool(ThreadFactory threads) {
         return new ThreadPoolExecutor(
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    }
+
+    private static Executor fixedPool(ThreadFactory threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                RESPONSE_THREADS,
+                RESPONSE_THREADS,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                threads);
+        pool.allowCoreThreadTimeOut(true);
+        return task -> pool.execute(() -> Callbacks.invoke("a step of a call", task));
+    }
+
+    private static Executor virtualThreads(String name) {
+        ThreadFactory threads = factory(
+                name, Thread.ofVirtual().inheritInheritableThreadLocals(false).factory());
+        return task ->
+                threads.newThread(() -> Callbacks.invoke("a callback", task)).start();
     }
 }

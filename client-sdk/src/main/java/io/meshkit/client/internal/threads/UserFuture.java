@@ -31,7 +31,7 @@ public final class UserFuture<T> extends CompletableFuture<T> {
 
     /** Wraps the call's future, and converts its result with the given function. */
     public static <R, T> UserFuture<T> of(CompletableFuture<R> call, Function<R, T> mapper, Executor executor) {
-        return of(call, mapper, ignored -> {}, executor);
+        return of(call, mapper, _ -> {}, executor);
     }
 
     /**

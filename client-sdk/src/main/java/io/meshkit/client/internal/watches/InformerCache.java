@@ -192,9 +192,7 @@ public final class InformerCache<T extends Message> {
             }
         }
         for (IndexKey key : keys) {
-            byKey(key.index())
-                    .computeIfAbsent(key.key(), unused -> new TreeSet<>())
-                    .add(name);
+            byKey(key.index()).computeIfAbsent(key.key(), _ -> new TreeSet<>()).add(name);
         }
     }
 

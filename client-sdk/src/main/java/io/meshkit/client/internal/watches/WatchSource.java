@@ -21,6 +21,7 @@ import io.meshkit.client.internal.calls.RegionRoute;
 import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.watches.WatchStream.Arrival;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.WatchOptions;
@@ -263,7 +264,7 @@ final class WatchSource implements RegionDiscovery.ActiveCall {
         Message request = spec.requestWith(
                 resumeState.begin().toBuilder().setBatched(true).build());
         WatchStream opening = new WatchStream(
-                permit, watches.executor(), wake, this::onBytes, this::leaveUnhealthyNode, this::hasAlternative);
+                permit, ClientThreads.WATCHES, wake, this::onBytes, this::leaveUnhealthyNode, this::hasAlternative);
         stream = opening;
         awaitingMessage = false;
         opening.start(spec.method(), request, requestHeaders);

@@ -9,6 +9,7 @@ import io.meshkit.client.WatchSignal;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Callbacks;
+import io.meshkit.client.internal.threads.ClientThreads;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +66,7 @@ final class WatchTask implements Watch {
     void start() {
         watches.context().observer().watchStarted(methodName);
         watches.context().regionDiscovery().add(source);
-        watches.executor().execute(this::run);
+        ClientThreads.WATCHES.execute(this::run);
     }
 
     long bytesReceived() {
@@ -74,7 +75,7 @@ final class WatchTask implements Watch {
 
     void wake() {
         if (wakeups.getAndIncrement() == 0) {
-            watches.executor().execute(this::run);
+            ClientThreads.WATCHES.execute(this::run);
         }
     }
 
@@ -100,7 +101,7 @@ final class WatchTask implements Watch {
                                     e));
         }
         if (hasMore || wakeups.addAndGet(-handled) > 0) {
-            watches.executor().execute(this::run);
+            ClientThreads.WATCHES.execute(this::run);
         }
     }
 
@@ -144,22 +145,23 @@ final class WatchTask implements Watch {
             listenerThread = Thread.currentThread();
         }
         try {
-            if (signal instanceof WatchSignal.Received received) {
-                call(() -> listener.onMessage(received.message()));
-                hasUnpublishedPosition = true;
-            } else if (signal instanceof WatchSignal.Resync resync) {
-                revision = 0;
-                token = "";
-                call(() -> listener.onResync(resync.reason(), resync.detail()));
-            } else if (signal instanceof WatchSignal.Connected connected) {
-                call(() -> listener.onConnected(connected.node()));
-            } else if (signal instanceof WatchSignal.Disconnected disconnected) {
-                call(() -> listener.onDisconnected(disconnected.cause()));
+            switch (signal) {
+                case WatchSignal.Received(var message) -> {
+                    call(() -> listener.onMessage(message));
+                    hasUnpublishedPosition = true;
+                }
+                case WatchSignal.Resync(var reason, var detail) -> {
+                    revision = 0;
+                    token = "";
+                    call(() -> listener.onResync(reason, detail));
+                }
+                case WatchSignal.Connected(var node) -> call(() -> listener.onConnected(node));
+                case WatchSignal.Disconnected(var cause) -> call(() -> listener.onDisconnected(cause));
             }
         } finally {
             synchronized (this) {
                 listenerThread = null;
-                // An interrupt from close() must not reach the next watch on this thread.
+                // An interrupt from close() must not reach the listener's onClosed.
                 var unused = Thread.interrupted();
             }
         }

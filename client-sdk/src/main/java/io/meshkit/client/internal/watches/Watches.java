@@ -10,13 +10,10 @@ import io.meshkit.client.WatchSettings;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.supervision.Supervisor;
-import io.meshkit.client.internal.threads.ClientThreads;
-import io.meshkit.client.internal.threads.ElasticExecutor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /** Starts the watches of one client, and holds what they share. Thread-safe. */
@@ -26,7 +23,6 @@ public final class Watches {
 
     private final CallContext context;
     private final Supervisor supervisor;
-    private final Executor executor = new ElasticExecutor(ClientThreads.WATCHES);
     private final OpeningWatches opening = new OpeningWatches();
     private final Set<WatchTask> runningWatches = new HashSet<>();
     private boolean closed;
@@ -104,10 +100,6 @@ public final class Watches {
 
     CallContext context() {
         return context;
-    }
-
-    Executor executor() {
-        return executor;
     }
 
     OpeningWatches opening() {

@@ -30,7 +30,7 @@ final class RegistryBeans implements ApplicationContextInitializer<GenericApplic
         // The registry is registered before all other beans, so it is closed after every bean that calls it.
         beans.registerDisposableBean(REGISTRY_BEAN, registry::close);
         beans.addBeanPostProcessor(this);
-        context.addBeanFactoryPostProcessor(unused -> provideClients(context));
+        context.addBeanFactoryPostProcessor(_ -> provideClients(context));
     }
 
     private void provideClients(GenericApplicationContext context) {

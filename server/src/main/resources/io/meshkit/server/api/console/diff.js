@@ -8,36 +8,14 @@ const LINES_MAX = 2000;
 const CONTEXT_LINES = 3;
 const CACHED_MAX = 4;
 /** The work grows with the square of the edits, so comparing two large texts without these bounds could freeze the page. */
-const EDITS_MAX = 1200;
-const COMPARE_MS_MAX = 1500;
+const BOUNDS = {maxEditLength: 1200, timeout: 1500};
 
 const linesOf = text => (text ? text.split(/(?<=\n)/) : []);
-
-function boundedDiff(old, now) {
-  const deadline = performance.now() + COMPARE_MS_MAX;
-  const timeout = new Error('the comparison takes too long');
-  let comparisons = 0;
-  // This version of jsdiff has no timeout of its own.
-  const comparator = (one, other) => {
-    if (++comparisons % 4096 === 0 && performance.now() > deadline) {
-      throw timeout;
-    }
-    return one === other;
-  };
-  try {
-    return globalThis.Diff.diffArrays(old, now, {comparator, maxEditLength: EDITS_MAX});
-  } catch (error) {
-    if (error !== timeout) {
-      throw error;
-    }
-    return undefined;
-  }
-}
 
 /** The positions [old, new] of the selected lines that both texts have in the same order. Undefined beyond the bounds. */
 function matches(old, now, isSelected) {
   const [oldAt, nowAt] = [old, now].map(lines => [...lines.keys()].filter(at => isSelected(lines[at])));
-  const parts = boundedDiff(oldAt.map(at => old[at]), nowAt.map(at => now[at]));
+  const parts = globalThis.Diff.diffArrays(oldAt.map(at => old[at]), nowAt.map(at => now[at]), BOUNDS);
   let [i, j] = [0, 0];
   return parts?.flatMap(({added, removed, count}) => {
     const pairs = added || removed ? [] : Array.from({length: count}, (_, k) => [oldAt[i + k], nowAt[j + k]]);

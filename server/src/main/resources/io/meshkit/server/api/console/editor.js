@@ -9,7 +9,7 @@ import {CORE_SCHEMA, loadAll, Type} from './lib/js-yaml.js';
 const JSON_MODE = {name: 'javascript', json: true};
 const MODES = {yaml: 'yaml', json: JSON_MODE, structured: JSON_MODE, properties: 'properties', text: null};
 
-// A syntax check needs no merging, with which a document can freeze js-yaml 4.3.1 (GHSA-2883-xcg3-v3hh). The key << may repeat.
+// A syntax check needs no merging, whose limits in js-yaml are not those of the registry. The key << may repeat.
 let mergeKeys = 0;
 const WITHOUT_MERGES = CORE_SCHEMA.extend({
   implicit: [new Type('!merge-key', {kind: 'scalar', resolve: text => text === '<<', construct: () => `<< ${mergeKeys++}`})],

@@ -15,7 +15,9 @@ import io.meshkit.client.WatchListener;
 import io.meshkit.client.WatchSettings;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.WatchConfigRequest;
 import io.meshkit.v1.WatchResponse;
 import java.nio.file.Path;
@@ -25,7 +27,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,8 +75,8 @@ class ManyWatchesIT {
 
     private static long clientThreads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName()
-                        .matches("(meshkit-(watch|callback|background)|omnirelay-http3|grpc-default)-.*"))
+                .filter(thread ->
+                        thread.getName().matches("(meshkit-(callback|background)|omnirelay-http3|grpc-default)-.*"))
                 .count();
     }
 
@@ -130,10 +131,10 @@ class ManyWatchesIT {
     }
 
     @Test
-    void stageThatBlocksTheSession_stallsNoBackgroundTask() throws Exception {
+    void stagesThatBlockEveryResponseThread_stallNoBackgroundTask() throws Exception {
+        int responseThreads = 4;
         CompletableFuture<Void> released = new CompletableFuture<>();
-        AtomicBoolean blocked = new AtomicBoolean();
-        Thread test = Thread.currentThread();
+        AtomicInteger blocked = new AtomicInteger();
         try (MeshKitClient client = registry.quorum
                 .clientBuilder(registry.issueToken().getSecret())
                 .callbackExecutor(Runnable::run)
@@ -142,19 +143,28 @@ class ManyWatchesIT {
             for (int i = 0; i < 100; i++) {
                 client.ping(PATIENCE);
             }
-            Await.until("a stage blocks the thread that delivers responses", () -> {
-                var unused = client.quorum().whoAmIAsync().thenRun(() -> {
-                    if (Thread.currentThread() != test && !blocked.getAndSet(true)) {
-                        released.join();
-                    }
-                });
-                return blocked.get();
+            Runnable stage = () -> {
+                if (Thread.currentThread().getName().startsWith("meshkit-response")) {
+                    blocked.incrementAndGet();
+                    released.join();
+                }
+            };
+            Await.until("a stage blocks the session", () -> {
+                var _ = client.quorum().whoAmIAsync().thenRun(stage);
+                return blocked.get() > 0;
+            });
+            // A list has a stream of its own.
+            Await.until("stages block the other threads", () -> {
+                var _ = client.callAsync(PeerServiceGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance())
+                        .thenRun(stage);
+                return blocked.get() >= responseThreads;
             });
 
             Peer peer =
                     Peer.newBuilder().setId("unstalled").setRole("unstalled").build();
             ServiceRegistration registration = client.register(peer, PATIENCE);
             Await.until("the peer is registered", () -> registration.state() == ServiceRegistration.State.REGISTERED);
+            released.complete(null);
         } finally {
             released.complete(null);
         }

@@ -19,7 +19,7 @@ final class SlotGroups<K> {
     private int size;
 
     void add(K key, ConnectionSlot slot) {
-        Group group = byKey.computeIfAbsent(key, unused -> new Group(nextSequence++, new LinkedHashSet<>()));
+        Group group = byKey.computeIfAbsent(key, _ -> new Group(nextSequence++, new LinkedHashSet<>()));
         largestFirst.remove(group);
         group.slots().add(slot);
         largestFirst.add(group);

@@ -1,16 +1,8 @@
 package io.omnirelay.transport.internal.formats;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +19,16 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses JSON into SnakeYAML nodes, so that JSON and YAML input can share one reader. A YAML parser cannot do this
@@ -51,10 +53,8 @@ public record JsonNodeParser(
     public static Optional<Node> parse(String text, int depthMax) {
         try {
             return Optional.of(parse(new StringReader(text), depthMax, Set.of(), (list, item) -> {}));
-        } catch (JsonProcessingException e) {
-            return Optional.empty();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return Optional.empty();
         }
     }
 
@@ -72,7 +72,9 @@ public record JsonNodeParser(
             }
             json.skipChildren();
             return json.nextToken() == null;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException e) {
             return false;
         }
     }
@@ -83,7 +85,7 @@ public record JsonNodeParser(
      * @param text a {@link LimitingReader} if the size of an item is to be limited
      * @param streamedLists the names of the top-level lists to stream
      * @param sink receives the list's name and each item
-     * @throws JsonProcessingException if the text is not JSON
+     * @throws IOException if the reader fails, or the text is not JSON
      */
     public static Node parse(Reader text, int depthMax, Set<String> streamedLists, BiConsumer<String, Node> sink)
             throws IOException {
@@ -92,33 +94,37 @@ public record JsonNodeParser(
             LimitingReader limits = text instanceof LimitingReader limited ? limited : null;
             Node tree = new JsonNodeParser(json, streamedLists, sink, limits).readRoot();
             if (json.nextToken() != null) {
-                throw new JsonParseException(json, "unexpected content after the JSON value");
+                throw new StreamReadException(json, "unexpected content after the JSON value");
             }
             return tree;
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
-    private static JsonParser parser(Reader text, int depthMax, int tokenCharsMax) throws IOException {
+    private static JsonParser parser(Reader text, int depthMax, int tokenCharsMax) {
         // A stored document may have any member names, including long ones and many with the same hash code.
         return JsonFactory.builder()
-                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(depthMax)
                         .maxStringLength(tokenCharsMax)
                         .maxNameLength(tokenCharsMax)
                         .build())
                 .build()
-                .createParser(text);
+                .createParser(ObjectReadContext.empty(), text);
     }
 
-    private Node readRoot() throws IOException {
+    private Node readRoot() {
         return json.currentToken() == JsonToken.START_OBJECT ? readObject(streamedLists) : readNode();
     }
 
-    private Node readObject(Set<String> listsToStream) throws IOException {
+    private Node readObject(Set<String> listsToStream) {
         Mark start = currentMark();
         List<NodeTuple> members = new ArrayList<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             countValue();
             Node key = stringNode(name);
@@ -128,7 +134,7 @@ public record JsonNodeParser(
         return new MappingNode(Tag.MAP, true, members, start, currentMark(), FlowStyle.FLOW);
     }
 
-    private Node streamItems(String list) throws IOException {
+    private Node streamItems(String list) {
         Mark start = currentMark();
         while (json.nextToken() != JsonToken.END_ARRAY) {
             sink.accept(list, readItem());
@@ -136,7 +142,7 @@ public record JsonNodeParser(
         return new SequenceNode(Tag.SEQ, true, List.of(), start, currentMark(), FlowStyle.FLOW);
     }
 
-    private Node readItem() throws IOException {
+    private Node readItem() {
         if (limits == null) {
             return readNode();
         }
@@ -152,7 +158,7 @@ public record JsonNodeParser(
         }
     }
 
-    private Node readNode() throws IOException {
+    private Node readNode() {
         countValue();
         if (json.currentToken() == JsonToken.START_OBJECT) {
             return readObject(Set.of());
@@ -167,13 +173,13 @@ public record JsonNodeParser(
         }
         JsonToken token = json.currentToken();
         if (token == null) {
-            throw new com.fasterxml.jackson.core.io.JsonEOFException(json, null, "unexpected end of input");
+            throw new UnexpectedEndOfInputException(json, null, "unexpected end of input");
         }
         return switch (token) {
-            case VALUE_STRING -> stringNode(json.getText());
-            case VALUE_NUMBER_INT -> plainNode(Tag.INT, json.getText());
-            case VALUE_NUMBER_FLOAT -> plainNode(Tag.FLOAT, withoutExponent(json.getText()));
-            case VALUE_TRUE, VALUE_FALSE -> plainNode(Tag.BOOL, json.getText());
+            case VALUE_STRING -> stringNode(json.getString());
+            case VALUE_NUMBER_INT -> plainNode(Tag.INT, json.getString());
+            case VALUE_NUMBER_FLOAT -> plainNode(Tag.FLOAT, withoutExponent(json.getString()));
+            case VALUE_TRUE, VALUE_FALSE -> plainNode(Tag.BOOL, json.getString());
             default -> plainNode(Tag.NULL, "null");
         };
     }
@@ -203,7 +209,7 @@ public record JsonNodeParser(
     }
 
     private Mark currentMark() {
-        JsonLocation location = json.currentTokenLocation();
+        TokenStreamLocation location = json.currentTokenLocation();
         return new Mark(SOURCE, 0, location.getLineNr() - 1, location.getColumnNr() - 1, new int[0], 0);
     }
 }

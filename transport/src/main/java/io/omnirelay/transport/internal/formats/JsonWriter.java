@@ -1,9 +1,5 @@
 package io.omnirelay.transport.internal.formats;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
-import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -12,12 +8,15 @@ import com.google.protobuf.Message;
 import io.omnirelay.transport.internal.UnicodeLineBreaks;
 import io.omnirelay.transport.json.JsonText;
 import io.omnirelay.transport.json.ProtoJson;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.core.util.MinimalPrettyPrinter;
 
 /**
  * Writes a value as JSON. A value is a map, a collection, a stream, a number, a boolean, null, a protobuf message,
@@ -33,8 +32,7 @@ public final class JsonWriter {
 
     /** Writes one line with a space after each colon and comma. */
     public static String singleLine(Object value) {
-        return UnicodeLineBreaks.escape(
-                JsonText.text(json -> write(json.setPrettyPrinter(new SpacedPrinter()), value)));
+        return UnicodeLineBreaks.escape(JsonText.text(new SpacedPrinter(), json -> write(json, value)));
     }
 
     public static String indented(Object value) {
@@ -43,7 +41,7 @@ public final class JsonWriter {
 
     /** Indents objects only, and puts a space before each colon. Policy reports must keep this layout. */
     public static String indentedObjects(Object value) {
-        return JsonText.text(json -> write(json.setPrettyPrinter(new DefaultPrettyPrinter()), value));
+        return JsonText.text(new DefaultPrettyPrinter(), json -> write(json, value));
     }
 
     /** Wraps JSON text so that it is written unchanged. */
@@ -61,55 +59,45 @@ public final class JsonWriter {
         return json -> write(new MemberPrependingGenerator(json, leadingMembers), message);
     }
 
-    private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
-        if (value == null || value instanceof Number || value instanceof Boolean) {
-            json.writeRawValue(String.valueOf(value));
-        } else if (value instanceof Map<?, ?> map) {
-            writeObject(json, map);
-        } else if (value instanceof Collection<?> items) {
-            writeArray(json, items.iterator());
-        } else if (value instanceof Stream<?> items) {
-            writeArray(json, items.iterator());
-        } else if (value instanceof Inline inline) {
-            json.writeRawValue(singleLine(inline.value()));
-        } else if (value instanceof JsonText.Value custom) {
-            custom.write(json);
-        } else if (value instanceof Message message) {
-            ProtoJson.print(message, ProtoJson.Defaults.PRINT, json);
-        } else if (value instanceof JsonElement element) {
-            writeElement(json, element);
-        } else {
-            json.writeString(value.toString());
+    private static void write(JsonGenerator json, @Nullable Object value) {
+        switch (value) {
+            case null -> json.writeNull();
+            case Number _, Boolean _ -> json.writeRawValue(value.toString());
+            case Map<?, ?> map -> writeObject(json, map);
+            case Collection<?> items -> writeArray(json, items.iterator());
+            case Stream<?> items -> writeArray(json, items.iterator());
+            case Inline inline -> json.writeRawValue(singleLine(inline.value()));
+            case JsonText.Value custom -> custom.write(json);
+            case Message message -> ProtoJson.print(message, ProtoJson.Defaults.PRINT, json);
+            case JsonElement element -> writeElement(json, element);
+            default -> json.writeString(value.toString());
         }
     }
 
-    private static void writeElement(JsonGenerator json, JsonElement value) throws IOException {
-        if (value instanceof JsonObject object && object.size() > 0) {
-            writeObject(json, object.asMap());
-        } else if (value instanceof JsonArray items && items.size() > 0) {
-            writeArray(json, items.iterator());
-        } else if (value instanceof JsonPrimitive scalar && scalar.isString()) {
-            json.writeString(scalar.getAsString());
-        } else {
+    private static void writeElement(JsonGenerator json, JsonElement value) {
+        switch (value) {
+            case JsonObject object when !object.isEmpty() -> writeObject(json, object.asMap());
+            case JsonArray items when !items.isEmpty() -> writeArray(json, items.iterator());
+            case JsonPrimitive scalar when scalar.isString() -> json.writeString(scalar.getAsString());
             // Empty objects and arrays also come here, so that they are written without a space inside.
-            json.writeRawValue(value.toString());
+            default -> json.writeRawValue(value.toString());
         }
     }
 
-    private static void writeObject(JsonGenerator json, Map<?, ?> map) throws IOException {
+    private static void writeObject(JsonGenerator json, Map<?, ?> map) {
         json.writeStartObject();
         writeMembers(json, map);
         json.writeEndObject();
     }
 
-    private static void writeMembers(JsonGenerator json, Map<?, ?> map) throws IOException {
+    private static void writeMembers(JsonGenerator json, Map<?, ?> map) {
         for (Map.Entry<?, ?> member : map.entrySet()) {
-            json.writeFieldName(String.valueOf(member.getKey()));
+            json.writeName(String.valueOf(member.getKey()));
             write(json, member.getValue());
         }
     }
 
-    private static void writeArray(JsonGenerator json, Iterator<?> items) throws IOException {
+    private static void writeArray(JsonGenerator json, Iterator<?> items) {
         json.writeStartArray();
         while (items.hasNext()) {
             write(json, items.next());
@@ -127,10 +115,11 @@ public final class JsonWriter {
         }
 
         @Override
-        public void writeStartObject() throws IOException {
+        public JsonGenerator writeStartObject() {
             super.writeStartObject();
             writeMembers(delegate, pendingMembers);
             pendingMembers = Map.of();
+            return this;
         }
     }
 
@@ -138,17 +127,17 @@ public final class JsonWriter {
         private static final long serialVersionUID = 1L;
 
         @Override
-        public void writeObjectFieldValueSeparator(JsonGenerator json) throws IOException {
+        public void writeObjectNameValueSeparator(JsonGenerator json) {
             json.writeRaw(": ");
         }
 
         @Override
-        public void writeObjectEntrySeparator(JsonGenerator json) throws IOException {
+        public void writeObjectEntrySeparator(JsonGenerator json) {
             json.writeRaw(", ");
         }
 
         @Override
-        public void writeArrayValueSeparator(JsonGenerator json) throws IOException {
+        public void writeArrayValueSeparator(JsonGenerator json) {
             json.writeRaw(", ");
         }
     }

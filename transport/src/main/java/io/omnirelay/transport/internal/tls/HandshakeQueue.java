@@ -177,7 +177,7 @@ public final class HandshakeQueue {
     }
 
     private synchronized void countEstablished(InetAddress address, int delta) {
-        Host host = hosts.computeIfAbsent(address, unused -> new Host());
+        Host host = hosts.computeIfAbsent(address, _ -> new Host());
         host.establishedConnections += delta;
         host.start(host.freeSlots());
         removeIfUnused(address, host);

@@ -36,8 +36,8 @@ public final class PemTexts {
                 certificate,
                 key,
                 ca,
-                privateKey -> KeyTypes.unsupportedReason(privateKey)
-                        .filter(unused -> !KeyTypes.isUsableByServer(privateKey)));
+                privateKey ->
+                        KeyTypes.unsupportedReason(privateKey).filter(_ -> !KeyTypes.isUsableByServer(privateKey)));
     }
 
     private static TlsMaterial read(

@@ -195,7 +195,7 @@ public final class CandidateEnvironment {
             } else if (i > 0) {
                 live.addAfter(to.get(i - 1).getName(), source);
             } else {
-                live.addBefore(sources(context.getEnvironment()).get(0).getName(), source);
+                live.addBefore(sources(context.getEnvironment()).getFirst().getName(), source);
             }
         }
         // Property sources are equal if their names are.

@@ -110,7 +110,7 @@ public final class MergedDiscovery implements AutoCloseable {
         CompletableFuture<List<String>> meshKitResult = names.get();
         return clients.hasRegistry()
                 ? awaitEither(meshKitResult, namesWaitTimer.get())
-                        .thenApply(ignored -> Objects.requireNonNullElse(valueNow(meshKitResult), List.<String>of()))
+                        .thenApply(_ -> Objects.requireNonNullElse(valueNow(meshKitResult), List.<String>of()))
                 : meshKitResult;
     }
 
@@ -143,7 +143,7 @@ public final class MergedDiscovery implements AutoCloseable {
             }
             return CompletableFuture.allOf(
                             awaitEither(meshKitResult, initialWaitTimer), awaitEither(firstPoll, initialWaitTimer))
-                    .thenCompose(ignored -> {
+                    .thenCompose(_ -> {
                         ResolvedService service = valueNow(meshKitResult);
                         existsInMeshKit = service != null && service.exists();
                         boolean hasMeshKitEndpoints =
