@@ -28,6 +28,7 @@ class OptionErrorsTest {
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
+            quoteCharacter = '"',
             value = {
                 "--shards      | 1000,100     | --shards: 100 comes after 1000: each must be larger",
                 "--shards      | 1000,1000    | --shards: 1000 comes after 1000",

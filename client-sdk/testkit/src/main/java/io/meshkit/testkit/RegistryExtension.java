@@ -1,6 +1,8 @@
 package io.meshkit.testkit;
 
 import io.meshkit.client.MeshKitClient;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -54,11 +56,7 @@ final class RegistryExtension implements BeforeAllCallback, BeforeEachCallback, 
         TestRegistry registry = registry(context);
         return parameter.getParameter().getType().equals(TestRegistry.class)
                 ? registry
-                : context.getStore(NAMESPACE)
-                        .getOrComputeIfAbsent(
-                                ClientResource.class,
-                                unusedKey -> new ClientResource(registry.newClient()),
-                                ClientResource.class)
+                : stored(context, ClientResource.class, () -> new ClientResource(registry.newClient()))
                         .client();
     }
 
@@ -70,12 +68,13 @@ final class RegistryExtension implements BeforeAllCallback, BeforeEachCallback, 
     }
 
     private static TestRegistry registry(ExtensionContext context) {
-        return context.getRoot()
-                .getStore(NAMESPACE)
-                .getOrComputeIfAbsent(
-                        SharedRegistry.class,
-                        unusedKey -> new SharedRegistry(TestRegistry.start()),
-                        SharedRegistry.class)
+        return stored(context.getRoot(), SharedRegistry.class, () -> new SharedRegistry(TestRegistry.start()))
                 .registry();
+    }
+
+    // JUnit 5, which Spring Boot 3.5 brings, lacks the method that replaces this one.
+    @SuppressWarnings("deprecation")
+    private static <T> T stored(ExtensionContext context, Class<T> type, Supplier<T> create) {
+        return Objects.requireNonNull(context.getStore(NAMESPACE).getOrComputeIfAbsent(type, _ -> create.get(), type));
     }
 }

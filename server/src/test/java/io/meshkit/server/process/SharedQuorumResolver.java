@@ -30,7 +30,7 @@ final class SharedQuorumResolver implements ParameterResolver {
         int nodes = parameter.findAnnotation(SharedQuorum.class).orElseThrow().nodes();
         return context.getRoot()
                 .getStore(ExtensionContext.Namespace.create(SharedQuorum.class))
-                .getOrComputeIfAbsent(nodes, SharedQuorumResolver::start, Running.class)
+                .computeIfAbsent(nodes, SharedQuorumResolver::start, Running.class)
                 .quorum();
     }
 
