@@ -75,8 +75,8 @@ final class RegistryRecords {
             entry("experiment", RegistryRecords::experiment),
             entry("replication", RegistryRecords::replication));
 
-    /** Has no list of its own: the certificates that it ended are shown with it. */
-    private static final String REVOCATION = "revocation";
+    /** These have no list of their own, and are shown with the certificates or versions that they concern. */
+    private static final Set<String> UNLISTED = Set.of("revocation", "config_purge");
 
     private RegistryRecords() {}
 
@@ -101,7 +101,7 @@ final class RegistryRecords {
                 }
             }
         }
-        byName.remove(REVOCATION);
+        byName.keySet().removeAll(UNLISTED);
         Map<String, Set<Message>> reported = new TreeMap<>();
         byName.forEach((kind, records) -> reported.put(kind, new HashSet<>(records.values())));
         return reported;

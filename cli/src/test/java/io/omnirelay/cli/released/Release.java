@@ -33,6 +33,11 @@ public record Release(Path directory) {
         return ALL;
     }
 
+    /** Returns the releases whose data is opened with real nodes: all of them, or with {@code -Dreleases=last} only the last. */
+    static List<Release> toOpen() {
+        return System.getProperty("releases", "all").equals("last") ? List.of(last()) : ALL;
+    }
+
     public static Release last() {
         return ALL.getLast();
     }

@@ -20,6 +20,7 @@ import io.meshkit.v1.LeadershipServiceGrpc;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
 import io.meshkit.v1.ListAuditRequest;
+import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListTokensRequest;
@@ -55,7 +56,7 @@ class ReleasedDataIT {
             MutationOptions.newBuilder().setReason("test").build();
 
     static List<Release> releases() {
-        return Release.all();
+        return Release.toOpen();
     }
 
     @ParameterizedTest
@@ -76,6 +77,9 @@ class ReleasedDataIT {
                         (long) release.ofNode("revision").getNumberValue(),
                         release.ofNode("chainHash").getStringValue());
                 assertHandedOutIsGood(quorum, client);
+                if (release.featureLevels().newest() >= FeatureLevel.CONFIG_RELEASES) {
+                    assertPurgeReleaseAndBlockHold(quorum, client, history);
+                }
                 assertGrantsGoOn(client, history);
                 assertRulesHold(quorum, client);
                 assertTokenOfThen(release, quorum, client);
@@ -156,6 +160,19 @@ class ReleasedDataIT {
                     .as("changes since")
                     .contains("\"change\"", SCOPE);
         }
+    }
+
+    private static void assertPurgeReleaseAndBlockHold(
+            ReleasedQuorum quorum, MeshKitClient client, List<AuditEntry> history) {
+        assertThat(history.toString()).contains("from-the-vault").doesNotContain("pasted-by-mistake");
+        assertThat(quorum.ok("mesh", "config", "history", "leaked")).contains("purged");
+
+        assertThat(client.config().get("shop").getText().getContent()).isEqualTo("timeout: 1\n");
+        quorum.ok("mesh", "config", "promote", "shop", "--yes");
+        assertThat(client.config().get("shop").getText().getContent()).isEqualTo("timeout: 3\n");
+
+        assertThat(client.access().bindings(ListBindingsRequest.getDefaultInstance()))
+                .anyMatch(binding -> binding.getPrincipal().equals("jwt:departed") && binding.getBlocked());
     }
 
     /** Leases and leaderships of then are kept; what is granted from now on was never granted before. */

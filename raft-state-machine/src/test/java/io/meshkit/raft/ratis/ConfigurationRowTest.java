@@ -79,6 +79,14 @@ class ConfigurationRowTest {
     }
 
     @Test
+    void ratisCopyOfTheInitialMembers_givesWayToTheSettings() throws IOException {
+        Path copy =
+                Files.write(directory.resolve("raft-meta.bootstrap"), members(2).toByteArray());
+        restore(-1);
+        assertThat(copy).doesNotExist();
+    }
+
+    @Test
     void fileWithOtherMembersAtTheSameIndex_isReplaced() throws IOException {
         apply(7, 3);
         write(configuration(7, 2));
