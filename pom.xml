@@ -105,7 +105,7 @@
     <!-- The JUnit tag expression that selects the *IT classes of a tier (docs/internals/testing.md). -->
     <it.tier>core</it.tier>
     <!-- The same for the other tests. Those that use the class Samples run one in test.sample of their variants. -->
-    <test.tier/>
+    <test.tier>!slow</test.tier>
     <test.sample>10</test.sample>
     <test.first-tier>true</test.first-tier>
     <!-- A module with such tests sets this to false. In the second tier, other modules then start no JVM to look for them. -->
@@ -1488,12 +1488,12 @@
         </plugins>
       </build>
     </profile>
-    <!-- The second tier: the *IT classes and the variants of other tests that a plain `mvn verify` leaves out. -->
+    <!-- The second tier: the *IT classes, the slow tests and the variants of other tests that a plain `mvn verify` leaves out. -->
     <profile>
       <id>processes</id>
       <properties>
         <it.tier>!core &amp; !nightly</it.tier>
-        <test.tier>sampled</test.tier>
+        <test.tier>sampled | slow</test.tier>
         <test.sample>1</test.sample>
         <test.first-tier>false</test.first-tier>
         <enforcer.skip>true</enforcer.skip>

@@ -14,6 +14,7 @@
   <name>MeshKit Raft state machine</name>
 
   <properties>
+    <test.second-tier.skip>false</test.second-tier.skip>
     <!-- Its quorums spend most of their time waiting for elections. -->
     <test.parallelism>6</test.parallelism>
     <!-- It is published only because the testkit's POM names the server, and has no API for users. -->

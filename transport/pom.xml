@@ -14,6 +14,10 @@
   <name>OmniRelay transport</name>
   <description>REST and gRPC over HTTP/3 and HTTP/2, for servers and clients.</description>
 
+  <properties>
+    <test.second-tier.skip>false</test.second-tier.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>

@@ -3,6 +3,7 @@ package io.omnirelay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.meshkit.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher script in a source checkout, with shell scripts in the place of Maven and Java. */
 @Timeout(120)
+@Slow
 class CheckoutLauncherTest {
     private static final String DISTRIBUTION = """
             mkdir -p cli/target/dist/lib cli/target/dist/bin

@@ -3,6 +3,7 @@ package io.omnirelay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.client.ClientContext;
+import io.meshkit.testing.Slow;
 import io.omnirelay.cli.EveryCommand.Sample;
 import io.omnirelay.cli.mesh.BulkChange;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every command that changes something reports a missing target, and is careful with many records. */
+@Slow
 class CommandTargetsTest extends GrantedCredentials {
     /** The commands that create what they name, or whose target is the whole quorum or a local file. */
     private static final Pattern WITHOUT_TARGET = Pattern.compile(

@@ -3,6 +3,7 @@ package io.omnirelay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.testing.Samples;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.CanIResponse;
 import io.omnirelay.cli.EveryCommand.Sample;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks how every command treats the common options, by observing the effect of an invalid value. */
 @Order(1)
+@Slow
 class CommonOptionsTest {
     private static final Map<String, String> WRONG = new LinkedHashMap<>(Map.of(
             "--context", "/no/such/quorum",

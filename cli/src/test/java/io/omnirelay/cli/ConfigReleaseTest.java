@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.client.LiveConfig;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigVersion;
 import io.omnirelay.internal.config.InstanceIdentity;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Releases, copies and purges from the command line, on a real node. */
+@Slow
 class ConfigReleaseTest extends GrantedCredentials {
     record Settings(int port) {}
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
+import io.meshkit.testing.Slow;
 import io.omnirelay.cli.EveryCommand.Sample;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** An unset variable never widens what a command changes. */
+@Slow
 class EmptyValuesTest extends CommandFixture {
     /** Before you add a line to the golden file, check that the empty value selects no more records and lifts no limit. */
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.meshkit.testing.Samples;
+import io.meshkit.testing.Slow;
 import io.omnirelay.cli.SourceHints.Hint;
 import io.omnirelay.cli.output.Streams;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Each command that a message of any module suggests exists, and has the arguments that it needs. */
+@Slow
 class HintsTest extends GrantedCredentials {
     /** Their strings are the names of commands, not messages. */
     private static final Set<String> WITHOUT_MESSAGES = Set.of("UnixCommands.java", "ManPages.java");

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.testing.Samples;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.CanIResponse;
 import io.omnirelay.cli.EveryCommand.Sample;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Finds the request field that each option of each command changes: an error about that field must name the option. */
 @Order(1)
+@Slow
 class OptionNamesTest {
     /** One of them suits nearly every option. */
     private static final List<String> VALUES =

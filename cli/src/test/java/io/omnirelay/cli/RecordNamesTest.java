@@ -2,6 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Slow;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.startup.HeadStart;
 import java.io.InputStream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The names of records are completed in the shell, and suggested when one is not found. */
+@Slow
 class RecordNamesTest extends GrantedCredentials {
     @BeforeAll
     void createRecords() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client that was given the node of eu only. */
 @Timeout(60)
+@Slow
 class FollowPrimaryTest {
     private static final CallSettings PATIENT = CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(5));
     private static final CallSettings BRIEF = CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(1));

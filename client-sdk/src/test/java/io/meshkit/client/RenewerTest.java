@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.joining.Pkcs10;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.NodeEndpoint;
 import io.omnirelay.pki.CertificateAuthority;
@@ -21,6 +22,7 @@ import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class RenewerTest {
     @TempDir
     Path directory;

@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.GetPeerRequest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which transport calls take, on a server with all of them. */
 @Timeout(180)
 @Order(1)
+@Slow
 class TransportTest {
     private static final MethodDescriptor<GetPeerRequest, GetPeerResponse> GET = PeerServiceGrpc.getGetPeerMethod();
     private static final MethodDescriptor<CordonPeerRequest, PeerMutationResponse> CORDON =

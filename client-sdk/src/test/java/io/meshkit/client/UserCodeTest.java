@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The code that applications hand to the client blocks, calls the client, and throws. */
 @Timeout(60)
+@Slow
 class UserCodeTest {
     private static final GetPeerRequest GET_A =
             GetPeerRequest.newBuilder().setId("a").build();

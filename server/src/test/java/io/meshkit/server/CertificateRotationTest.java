@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Slow;
 import io.omnirelay.pki.CertificateAuthority;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The CA and the certificates of the members change under a quorum that runs. */
+@Slow
 class CertificateRotationTest {
     private static final String CONTROL = "/omnirelay/control/tls";
 

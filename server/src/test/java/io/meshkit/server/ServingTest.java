@@ -19,6 +19,7 @@ import io.meshkit.client.Renewer;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.IssueJoinTokenRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerServiceGrpc;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT) // Each test has its own nodes, and mostly waits for their timers.
 @Order(1)
+@Slow
 class ServingTest {
     private static final String NODE = "node-1";
 

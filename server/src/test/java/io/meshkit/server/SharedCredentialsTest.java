@@ -16,6 +16,7 @@ import io.meshkit.client.Renewer;
 import io.meshkit.domain.access.TokenKind;
 import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.IssueTokenResponse;
 import io.meshkit.v1.ListAuditRequest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 @Order(9)
+@Slow
 class SharedCredentialsTest extends TwoRegions {
     @Test
     void credentials_workInBothRegions_onlyWhileTheyAreShared() throws Exception {

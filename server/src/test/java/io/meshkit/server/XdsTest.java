@@ -18,6 +18,7 @@ import io.meshkit.api.DownReasons;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.discovery.xds.AdsClient;
 import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.DownReason;
 import io.meshkit.v1.GrantAccessRequest;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "delta: {0}")
 @ValueSource(booleans = {false, true})
 @Order(40)
+@Slow
 class XdsTest {
     private static final MutationOptions NONE = MutationOptions.getDefaultInstance();
 

@@ -9,6 +9,7 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.EmbeddedNode;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.MutationOptions;
@@ -57,6 +58,7 @@ import org.xbill.DNS.Type;
 
 /** The Consul API over HTTP, against a real node, with the credential of a service. */
 @Timeout(120)
+@Slow
 class ConsulApiTest {
     private static final String REGISTER = "agent/service/register";
     private static final HttpClient HTTP =

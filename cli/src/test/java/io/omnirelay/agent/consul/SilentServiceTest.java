@@ -8,6 +8,7 @@ import io.meshkit.server.EmbeddedNode;
 import io.meshkit.server.runtime.clock.AdjustableClock;
 import io.meshkit.server.runtime.clock.NodeClock;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
@@ -31,6 +32,7 @@ import org.xbill.DNS.Type;
 
 /** What DNS, the SDK, the Consul API and the operator's commands say when all peers of a service stop renewing. */
 @Timeout(180)
+@Slow
 class SilentServiceTest {
     private final AdjustableClock clock = new AdjustableClock(NodeClock.system());
     private EmbeddedNode node;

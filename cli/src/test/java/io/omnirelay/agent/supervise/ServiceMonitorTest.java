@@ -8,6 +8,7 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.EmbeddedNode;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The reasons that a real node stores, for a monitor with the credential of a service. */
 @Timeout(120)
+@Slow
 class ServiceMonitorTest {
     private static EmbeddedNode node;
     private static Cli admin;

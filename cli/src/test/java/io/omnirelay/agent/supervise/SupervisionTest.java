@@ -10,6 +10,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.EmbeddedNode;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real commands against a real node, with the credential of a service. */
 @Timeout(120)
+@Slow
 class SupervisionTest {
     private static final Duration NEVER = Duration.ofHours(1);
 

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.domain.summaries.RecordSummaries;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.DiscoveryServiceGrpc;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The summaries that the console shows agree with the command line, with discovery and with access control. */
 @Timeout(120)
+@Slow
 class StateAgreementTest {
     private static final WatchOptions SUMMARIES = WatchOptions.newBuilder()
             .setWithSummaries(true)

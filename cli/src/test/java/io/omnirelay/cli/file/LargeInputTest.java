@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.TransactRequest;
 import io.omnirelay.cli.adapters.RecordAdapters;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Input of any length is streamed, and a record that is too large is refused with its line and its limit. */
+@Slow
 class LargeInputTest {
     private static final String HEAD = "apiVersion: meshkit.io/v1\nkind: Mesh\n";
     private static final String JSON_HEAD = "{\"apiVersion\": \"meshkit.io/v1\", \"kind\": \"Mesh\",\n";

@@ -10,6 +10,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditOutcome;
 import io.meshkit.v1.CountAuditResponse;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The audit history read to its end, against a registry that gives pages of two. */
+@Slow
 class AuditHistoryTest {
     private static final int ENTRIES = 5;
 

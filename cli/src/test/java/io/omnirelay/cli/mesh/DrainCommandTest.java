@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT) // Each test has its own registry, and mostly waits between polls.
+@Slow
 class DrainCommandTest {
     @TempDir
     Path directory;

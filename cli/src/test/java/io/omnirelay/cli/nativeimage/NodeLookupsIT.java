@@ -13,6 +13,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The metadata of the native binary has everything that nodes on the JVM look up by reflection. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "The native binary is only for Linux.")
+@Tag("nightly")
 @Timeout(600)
 class NodeLookupsIT {
     @TempDir

@@ -6,6 +6,7 @@ import com.google.protobuf.util.Durations;
 import io.meshkit.probes.Probe;
 import io.meshkit.probes.ProbeKinds;
 import io.meshkit.probes.ProbeScheduler;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.ProbeIncident;
 import io.meshkit.v1.ProbeReport;
 import io.meshkit.v1.ProbeResult;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real scheduler, files and reports, on a simulated clock, with probes that fail at known times. */
+@Slow
 class WeekOfProbesTest {
     private static final Instant MONDAY = Instant.parse("2026-03-02T00:00:00Z");
 

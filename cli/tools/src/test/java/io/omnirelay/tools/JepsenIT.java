@@ -36,7 +36,6 @@ class JepsenIT {
     }
 
     @Test
-    @Tag("core")
     @Timeout(600)
     void smoke_leaderCutOff_isJudged() throws Exception {
         assertJudged("partition:leader");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.jepsen.shards.SimWorker.Callback;
 import io.meshkit.jepsen.shards.SimWorker.Health;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.RebalanceState;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * What an ordinary week costs 20 workers with 256 shards, counted from the workers' side. All times are virtual.
  * {@code -Dshards.print=true} prints the figures.
  */
+@Slow
 class ShardCostTest {
     private static final int WORKERS = 20;
     private static final int SHARDS = 256;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.FieldMask;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.jepsen.shards.SimWorker.Health;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterChoice;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cases that docs/guides/owning-shards.md describes, with default settings. All times are virtual. */
+@Slow
 class ShardServiceTest {
     private ShardWorld world = new ShardWorld(1);
 

@@ -7,6 +7,7 @@ import io.meshkit.domain.LogPosition;
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.testing.Slow;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** On files that Ratis has written, judged by what Ratis makes of them afterwards. */
+@Slow
 class LogFilesTest {
     private static final int PAGE = 4096;
     private static final int ENTRIES = 10;

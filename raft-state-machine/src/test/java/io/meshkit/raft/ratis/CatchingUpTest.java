@@ -6,6 +6,7 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestConfigs;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that fetches a checkpoint has it installed, whichever member leads by then. */
 @Order(1)
+@Slow
 class CatchingUpTest {
     /** Takes no snapshots by itself; drops all log that one covers. */
     private static final SnapshotPolicy BY_HAND = TestConfigs.snapshots(100_000, 0, 0, 8192);

@@ -17,6 +17,7 @@ import io.meshkit.raft.log.TestLog;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.rocksdb.RocksDbStore;
+import io.meshkit.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that start on what a crash has left of their files. */
+@Slow
 class CrashedMemberTest {
     private static final int LARGE = 60_000;
 

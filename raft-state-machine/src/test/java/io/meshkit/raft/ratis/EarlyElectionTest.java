@@ -6,6 +6,7 @@ import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With election timeouts far longer than it takes to see that a leader is gone. */
 @Order(1)
+@Slow
 class EarlyElectionTest {
     private static final RaftTimeouts LONG_TIMEOUTS = new RaftTimeouts(
             Duration.ofSeconds(15),

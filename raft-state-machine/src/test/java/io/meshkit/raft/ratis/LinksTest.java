@@ -12,6 +12,7 @@ import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestConfigs;
 import io.meshkit.raft.TestState;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.CommandOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Links between members in one JVM: real Ratis, TLS and disks. */
 @Order(1)
+@Slow
 class LinksTest {
     private static final int PIPELINED = 8;
 

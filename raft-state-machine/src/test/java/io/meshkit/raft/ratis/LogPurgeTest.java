@@ -7,6 +7,7 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How much log a snapshot leaves, in real files. */
+@Slow
 class LogPurgeTest {
     private static final int FILE_BYTES = 8 << 10;
     private static final int ENTRY_BYTES = 1 << 10;

@@ -15,6 +15,7 @@ import io.meshkit.raft.identity.LostData;
 import io.meshkit.raft.identity.StartsFile;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose data directory has forgotten what they acknowledged. */
 @Order(1)
+@Slow
 class LostDataTest {
     private static final SnapshotPolicy SNAPSHOTS = TestConfigs.snapshots(200, 100, 1 << 20);
 

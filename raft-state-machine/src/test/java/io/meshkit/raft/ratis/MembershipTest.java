@@ -11,6 +11,7 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestConfigs;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go: real Ratis, TLS and disks in one JVM. */
 @Order(1)
+@Slow
 class MembershipTest {
     private static final SnapshotPolicy SNAPSHOTS = TestConfigs.snapshots(100_000, 0, 8192);
 

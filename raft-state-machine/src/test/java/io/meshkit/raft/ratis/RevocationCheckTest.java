@@ -8,6 +8,7 @@ import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestConfigs;
 import io.meshkit.raft.TestState;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose certificate holds no longer, on connections that have been open before: real Ratis and TLS. */
+@Slow
 class RevocationCheckTest {
     private static final SnapshotPolicy SNAPSHOTS = TestConfigs.snapshots(100_000, 0, 8192);
 

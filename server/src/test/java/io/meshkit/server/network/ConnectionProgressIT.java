@@ -12,6 +12,7 @@ import io.meshkit.client.LiveConfig;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.RetryPolicy;
 import io.meshkit.client.TransportMode;
+import io.meshkit.server.process.SharedQuorum;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.ListConfigRequest;
@@ -20,11 +21,9 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WatchPeersRequest;
 import io.meshkit.v1.WhoAmIRequest;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -53,17 +51,16 @@ class ConnectionProgressIT {
     private TcpRelay relay;
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws Exception {
-        quorum = TestQuorum.inJvm(directory, 1, Map.of());
+    static void start(@SharedQuorum(nodes = 1) TestQuorum shared) {
+        quorum = shared;
         admin = quorum.clientBuilder(ADMIN_TOKEN).build();
         admin.config().put("random", randomDocument());
         admin.config().put("uniform", document("x".repeat(DOCUMENT_CHARS)));
     }
 
     @AfterAll
-    static void stop() throws Exception {
+    static void stop() {
         admin.close();
-        quorum.close();
     }
 
     @AfterEach

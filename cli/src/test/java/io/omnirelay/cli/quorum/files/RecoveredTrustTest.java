@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.client.ClientContext;
 import io.meshkit.domain.access.RecordedAuthorities;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.AuthorityRecord.State;
 import io.omnirelay.cli.ops.backup.KnownAuthorities;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The node's files in the quorum's directory are those of the first day, as they are if the node runs elsewhere. */
+@Slow
 class RecoveredTrustTest {
     @TempDir
     Path directory;

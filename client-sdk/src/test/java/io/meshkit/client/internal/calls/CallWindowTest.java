@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.GetPeerRequest;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class CallWindowTest {
     private final FakeCalls calls = new FakeCalls("a");
 

@@ -2,6 +2,7 @@ package io.meshkit.client.internal.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Slow;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Slow
 class ApplicationThreadsTest {
     @Test
     void stageOfAllOf_doesNotRunOnTheThreadThatCompletesTheCall() throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.DeleteShardRequest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Lists during writes, what became of shards, and the journal's end. */
+@Slow
 class PagingTest {
     private Registry registry;
 

@@ -12,6 +12,7 @@ import io.meshkit.domain.budget.MeteredView;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.JournalSummaries;
 import io.meshkit.storage.Cursor;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.AuditOutcome;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.DeniedAttempt;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No read costs the product of two collections, and no filter reads the whole history. */
+@Slow
 class ReadCostTest {
     private static final int BLOCK = JournalSummaries.BLOCK_REVISIONS;
 

@@ -18,6 +18,7 @@ import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Table;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.CompactJournalRequest;
@@ -44,6 +45,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class UnusedRecordsTest {
     private static final long DAY_MS = 86_400_000;
     private static final ByteString HASH = ByteString.copyFrom(new byte[32]);

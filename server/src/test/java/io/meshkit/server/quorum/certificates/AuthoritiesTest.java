@@ -12,6 +12,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.Authority;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Issuing keys and CAs in a quorum of two nodes in this JVM, of which only the first is configured with the member CA's key. */
 @Order(1)
+@Slow
 class AuthoritiesTest {
     private static final String FIRST = "node-1";
     private static final String SECOND = "node-2";

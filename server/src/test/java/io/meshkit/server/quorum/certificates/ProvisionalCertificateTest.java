@@ -8,6 +8,7 @@ import io.meshkit.server.process.TestQuorum;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Pem;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class ProvisionalCertificateTest {
     @TempDir
     Path directory;

@@ -11,6 +11,7 @@ import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.server.runtime.clock.AdjustableClock;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Running nodes whose system clocks jump. */
 @Order(20)
 @Timeout(180)
+@Slow
 class ClockJumpTest {
     private static final Duration JUMP = Duration.ofDays(100);
     private static final String FIRST = "node-1";

@@ -13,6 +13,7 @@ import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.quorum.disk.DiskGate;
 import io.meshkit.server.quorum.members.MemberDirectory;
 import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Connections to another member that are cut without a reset. */
 @Order(10)
+@Slow
 class SilentMemberTest {
     private static final NodeId SERVER = FakeReplica.SELF;
 

@@ -13,6 +13,7 @@ import io.meshkit.client.TransportMode;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.GrantAccessRequest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Running nodes follow their clocks. Every period here is far longer than a test may run. */
 @Order(20)
 @Timeout(180)
+@Slow
 class NodeClockTest {
     private static final MutationOptions NO_OPTIONS = MutationOptions.getDefaultInstance();
     private static final Duration HOUR = Duration.ofHours(1);

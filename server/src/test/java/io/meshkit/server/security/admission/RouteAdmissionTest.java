@@ -14,6 +14,7 @@ import io.meshkit.server.node.RouteTable;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerServiceGrpc;
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class RouteAdmissionTest {
     @TempDir
     Path directory;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import io.meshkit.testing.Await;
+import io.meshkit.testing.Slow;
 import io.omnirelay.test.v1.InteropEmpty;
 import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.SimpleRequest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 /** Connections whose server goes without a word. Their timeouts are longer than a test may take. */
 @Timeout(120)
 @Order(1)
+@Slow
 class WatchdogTest {
     private static final Duration NEVER = Duration.ofMinutes(10);
     private static final CallOptions BEATING =
