@@ -7,6 +7,9 @@ from fnmatch import fnmatchcase
 
 from project import text_of
 
+with open(os.path.join(os.path.dirname(__file__), "..", "stored-data.txt")) as listing:
+    STORED_DATA = listing.read().split()
+
 # The scripts that .ci/run has besides Maven's tests. Each has its command, and the files that concern it. A * also matches a /.
 CHECKS = {
     "lint": (".ci/checks/lint", [".github/*"]),
@@ -20,18 +23,7 @@ CHECKS = {
         "PACKAGES_FORMATS=tar PACKAGES_AOT=false .ci/checks/packages build archive",
         ["deploy/packages/*", "deploy/chaos/*.yaml", ".ci/checks/packages.d/*"],
     ),
-    "upgrade": (
-        ".ci/checks/upgrade",
-        [
-            "*/src/main/proto/*",
-            "storage/src/main/*",
-            "raft-state-machine/src/main/*",
-            "*/FeatureLevel.java",
-            "jepsen/src/main/*/application/*",
-            "jepsen/src/main/*Upgrade*",
-            ".ci/release/previous-distribution",
-        ],
-    ),
+    "upgrade": (".ci/checks/upgrade", STORED_DATA),
 }
 CHECKS_WITHOUT_BUILD = {"lint", "changed", "deploy", "alerts"}
 
@@ -48,9 +40,8 @@ TESTS_OF_FILES = {
     "server/src/main/*/signin.js": ["SignInIT"],
     "server/src/main/*/jwt/*": ["SignInIT"],
     "cli/src/test/npm/*": ["SignInIT", "ConsoleIT"],
-    "raft-state-machine/*src/main/*": ["ReleasedDataIT", "ReleasedCrashIT"],
-    "storage/src/main/*": ["ReleasedDataIT", "ReleasedCrashIT"],
-    "cli/src/test/resources/released/*": ["ReleasedDataIT", "ReleasedCrashIT", "ReleasedBackupIT", "ReleasedSamplesIT"],
+    **{pattern: ["ReleasedDataIT", "ReleasedCrashIT", "ReleasedBackupIT"] for pattern in STORED_DATA},
+    "cli/src/test/resources/released/*": ["ReleasedSamplesIT"],
 }
 
 # Any step may depend on these.

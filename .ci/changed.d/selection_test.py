@@ -51,7 +51,7 @@ class SelectionTest(unittest.TestCase):
     def test_other_modules_get_all_dependants_and_nothing_that_they_depend_on(self):
         plan = choose(PROJECT, [path_of("Proposer")])
         modules = {test.module for test in plan.tests}
-        self.assertLessEqual({"raft-state-machine", "server", "jepsen", "client-sdk/testkit", "cli", "cli/tools"}, modules)
+        self.assertLessEqual({"raft-state-machine", "server", "jepsen", "cli", "cli/tools"}, modules)
         self.assertFalse({"storage", "transport", "client-sdk"} & modules)
         self.assertIn("upgrade", plan.checks)
 
@@ -95,4 +95,4 @@ class SelectionTest(unittest.TestCase):
 
     def test_every_check_of_ci_run_has_a_rule(self):
         scripts = {name for name in os.listdir(".ci/checks") if f"bash .ci/checks/{name}" in text_of(".ci/run")}
-        self.assertEqual(scripts - {"test-reports"}, set(selection.CHECKS))
+        self.assertEqual(scripts - {"stored-data", "test-reports"}, set(selection.CHECKS))

@@ -149,6 +149,8 @@ scenarios() {
         --seed "$seed" --out "$out/scenarios" --history "$(dirname "$out")/scenarios.jsonl"
 }
 
+releases() { process_tests "$((2 * spare_s))" cli 'Released*IT'; }
+
 upgrade() { UPGRADE_OUT=$out/upgrade UPGRADE_SEED=$seed UPGRADE_RATE=$(size 100 50) checks upgrade; }
 
 upgrades() {

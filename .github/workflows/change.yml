@@ -37,6 +37,8 @@ jobs:
           path: /root/.m2/repository
           key: debian-maven-${{ hashFiles('**/pom.xml') }}
       - run: .ci/run
+        env:
+          CI_BASE: ${{ github.event.pull_request.base.sha }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

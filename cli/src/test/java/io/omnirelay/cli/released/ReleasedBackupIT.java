@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedBackupIT {
 
     static List<Release> releases() {
-        return Release.all().stream().filter(Release::hasBackups).toList();
+        return Release.toOpen().stream().filter(Release::hasBackups).toList();
     }
 
     @ParameterizedTest

@@ -36,7 +36,7 @@ class ReleasedCrashIT {
     Path copy;
 
     static List<Release> releases() {
-        return Release.all();
+        return Release.toOpen();
     }
 
     @ParameterizedTest
