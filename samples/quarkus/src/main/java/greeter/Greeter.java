@@ -58,7 +58,7 @@ public class Greeter {
                 .setRole("greeter")
                 .addEndpoints(PeerEndpoint.newBuilder()
                         .setTransport("http")
-                        .setAddress("127.0.0.1:" + server.options().getPort()))
+                        .setAddress("127.0.0.1:" + server.config().getTcpPort()))
                 .build();
         registration = ServiceRegistration.start(client, self, TTL);
     }
