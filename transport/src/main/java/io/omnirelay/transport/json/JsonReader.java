@@ -281,7 +281,8 @@ final class JsonReader {
     }
 
     private static String describeSyntaxError(JacksonException e) {
-        String message = String.valueOf(e.getOriginalMessage());
+        // Jackson's reference to an opening bracket has no position, and only explains one of its settings.
+        String message = String.valueOf(e.getOriginalMessage()).replaceFirst(" \\([^()]* at \\[Source: .*]\\)$", "");
         return e.getLocation() == null ? "malformed JSON: " + message : positionPrefix(e.getLocation()) + message;
     }
 

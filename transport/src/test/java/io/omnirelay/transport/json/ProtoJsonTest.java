@@ -206,6 +206,14 @@ class ProtoJsonTest {
         assertThat(failure(json).detail().getMessage()).isNotEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"aString\": \"a\"", "{\"aString\": \"a\"]"})
+    void parse_unclosedBracket_isRefusedWithoutJacksonsSettings(String json) {
+        assertThat(failure(json).detail().getMessage())
+                .contains("line 1, column")
+                .doesNotContain("Source", "UNKNOWN");
+    }
+
     @Test
     void parse_invalidUtf8_isRefused() {
         byte[] json = "{\"aString\":\"??\"}".getBytes(StandardCharsets.US_ASCII);
