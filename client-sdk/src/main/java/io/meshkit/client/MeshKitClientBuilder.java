@@ -135,7 +135,7 @@ public final class MeshKitClientBuilder {
      * Sets the executor for stages that depend on the futures of calls, and for lease and leadership listeners.
      * Default: the client's own threads, one for each callback that blocks. With {@code Runnable::run}, stages run
      * on the thread that receives the response. That saves a thread switch for code that never blocks, but a slow
-     * stage then delays the other calls of the process, except for those of background tasks.
+     * stage then delays the client's other calls, except for those of background tasks.
      */
     public MeshKitClientBuilder callbackExecutor(Executor callbackExecutor) {
         this.callbackExecutor = callbackExecutor;

@@ -121,11 +121,6 @@ final class Ownership {
         }
 
         @Override
-        public Executor handlers() {
-            return client.callbacks()::executeHandler;
-        }
-
-        @Override
         public Executor background() {
             return ClientThreads.BACKGROUND;
         }

@@ -149,7 +149,7 @@ public final class ShardOwner implements BackgroundTask, AutoCloseable {
                 .build();
         this.listenerExecutor = Callbacks.inOrder(context.callbacks());
         this.eventLoop = new WorkerEventLoop(context);
-        this.handlerCalls = new HandlerCalls(handler, context, eventLoop);
+        this.handlerCalls = new HandlerCalls(handler, context.callbacks(), eventLoop);
         IdempotentRetry calls = new IdempotentRetry(context, eventLoop, supervision, options.leaseTtl());
         this.claims = new ShardClaims(eventLoop, calls, namespace, peer.peerId());
         this.lease = new WorkerLease(

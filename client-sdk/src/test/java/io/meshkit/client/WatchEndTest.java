@@ -22,10 +22,11 @@ class WatchEndTest extends WatchedNodes {
         assertThat(log.awaitFailure()).isNull();
         assertThat(log.closings()).isEqualTo(1);
         feed.awaitStreams(0);
+        awaitNoWatchThread();
     }
 
     @Test
-    void close_whileNoNodeAnswers_endsTheWatch() throws Exception {
+    void close_whileNoNodeAnswers_endsTheThread() throws Exception {
         FakeNode node = node("node-1");
         MeshKitClient client = client(node);
         node.stop();
@@ -45,6 +46,15 @@ class WatchEndTest extends WatchedNodes {
         for (Watch watch : watches) {
             assertThat(watch.awaitClosed(SOON)).isTrue();
         }
+        awaitNoWatchThread();
         assertThatThrownBy(() -> client.watch(PEERS, log)).isInstanceOf(IllegalStateException.class);
+    }
+
+    private static void awaitNoWatchThread() throws InterruptedException {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().startsWith("meshkit-watch-")) {
+                thread.join();
+            }
+        }
     }
 }

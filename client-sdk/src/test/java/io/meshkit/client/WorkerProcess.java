@@ -188,11 +188,6 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerReference {
     }
 
     @Override
-    public Executor handlers() {
-        return Runnable::run;
-    }
-
-    @Override
     public Executor background() {
         return Runnable::run;
     }

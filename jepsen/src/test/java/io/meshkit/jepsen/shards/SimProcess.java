@@ -219,11 +219,6 @@ final class SimProcess extends SimulatedOwnerContext implements PeerReference {
         return task -> schedule(() -> runHandlers(task), 0);
     }
 
-    @Override
-    public Executor handlers() {
-        return callbacks();
-    }
-
     private void runHandlers(Runnable task) {
         if (mayBlock.getAsBoolean()) {
             time.runBlocking(task);

@@ -12,6 +12,7 @@ import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.omnirelay.transport.internal.Progress;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -110,9 +111,10 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
             MethodDescriptor<Q, R> method,
             Q request,
             Metadata headers,
-            CallOptions options,
+            long timeoutNanos,
             @Nullable BulkTransfer bulkTransfer) {
         TransportHeaders.putDowngrade(chosenRoute, headers);
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
         connection = chosenRoute.withoutSession();
         transfer = bulkTransfer;
         ClientCall<Q, R> clientCall = bulkTransfer == null

@@ -1,7 +1,6 @@
 package io.meshkit.client.internal.calls;
 
 import com.google.protobuf.Message;
-import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -261,8 +260,7 @@ public final class CallTask<Q extends Message, R extends Message>
                     method,
                     request,
                     headers,
-                    (hooks.isBackground() ? MonitoredChannel.BACKGROUND : CallOptions.DEFAULT)
-                            .withDeadlineAfter(allowedNanos, TimeUnit.NANOSECONDS),
+                    allowedNanos,
                     transfer);
         } catch (RuntimeException e) {
             attempt.cancel();

@@ -2,6 +2,7 @@ package io.meshkit.client.internal.calls;
 
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.StringValue;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -42,7 +43,7 @@ final class HealthProbe extends ClientCall.Listener<Int32Value> {
         HealthProbe probe = new HealthProbe(callback);
         try {
             ClientCall<StringValue, Int32Value> call = channel.newCall(
-                    CHECK, MonitoredChannel.BACKGROUND.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+                    CHECK, CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
             call.start(probe, new Metadata());
             call.request(2);
             call.sendMessage(StringValue.of(HealthChecks.SERVICE));

@@ -1,5 +1,6 @@
 package io.meshkit.client.internal.calls;
 
+import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -39,7 +40,7 @@ final class ListRegionsCall {
             ClientCall<ListRegionsRequest, ListRegionsResponse> call = route.channel()
                     .newCall(
                             ReplicationServiceGrpc.getListRegionsMethod(),
-                            MonitoredChannel.BACKGROUND.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
+                            CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
             call.start(
                     new ClientCall.Listener<>() {
                         @Override

@@ -24,9 +24,6 @@ import java.util.function.LongConsumer;
  * dead if nothing arrives although a health probe is waiting. Thread-safe, but only one thread may count the silence.
  */
 final class MonitoredChannel extends Channel {
-    /** The options of the SDK's own calls, whose responses do not wait for the application's code. */
-    static final CallOptions BACKGROUND = CallOptions.DEFAULT.withExecutor(ClientThreads.BACKGROUND_RESPONSES);
-
     /** The limit doubles with each new connection that stays silent, so that a slow handshake can finish. */
     private static final int DOUBLINGS_MAX = 3;
 

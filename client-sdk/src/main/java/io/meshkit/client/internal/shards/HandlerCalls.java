@@ -20,12 +20,12 @@ public final class HandlerCalls {
 
     private final ShardHandler handler;
     private final ApplicationCode origin = ApplicationCode.ofCurrentThread();
-    private final OwnerContext context;
+    private final Executor threads;
     private final WorkerEventLoop eventLoop;
 
-    public HandlerCalls(ShardHandler handler, OwnerContext context, WorkerEventLoop eventLoop) {
+    public HandlerCalls(ShardHandler handler, Executor threads, WorkerEventLoop eventLoop) {
         this.handler = handler;
-        this.context = context;
+        this.threads = threads;
         this.eventLoop = eventLoop;
     }
 
@@ -36,23 +36,22 @@ public final class HandlerCalls {
 
     /** Calls the handler, and passes what it threw, or null, to the callback. */
     void prepare(IncomingShard shard, Consumer<@Nullable Throwable> callback) {
-        call(context.handlers(), () -> handler.prepare(shard), callback);
+        call(() -> handler.prepare(shard), callback);
     }
 
     void discard(IncomingShard shard, Consumer<@Nullable Throwable> callback) {
-        call(context.handlers(), () -> handler.discard(shard), callback);
+        call(() -> handler.discard(shard), callback);
     }
 
     void acquired(OwnedShard shard, Consumer<@Nullable Throwable> callback) {
-        call(context.handlers(), () -> handler.acquired(shard), callback);
+        call(() -> handler.acquired(shard), callback);
     }
 
     void lost(OwnedShard shard, Consumer<@Nullable Throwable> callback) {
-        // This stops work that must not go on, so it cannot wait until a virtual thread gets a carrier.
-        call(context.callbacks(), () -> handler.lost(shard), callback);
+        call(() -> handler.lost(shard), callback);
     }
 
-    private void call(Executor threads, ApplicationCode.Code code, Consumer<@Nullable Throwable> callback) {
+    private void call(ApplicationCode.Code code, Consumer<@Nullable Throwable> callback) {
         threads.execute(() -> {
             Throwable thrown = run(code);
             eventLoop.execute(() -> callback.accept(thrown));
@@ -61,7 +60,7 @@ public final class HandlerCalls {
 
     private @Nullable Throwable run(ApplicationCode.Code code) {
         Throwable thrown = ScopedValue.where(RUNNING, this).call(() -> origin.run(code));
-        // The thread may go on to the handler of another shard.
+        // The thread goes on to the handler of another shard.
         var unused = Thread.interrupted();
         return thrown;
     }
@@ -73,7 +72,7 @@ public final class HandlerCalls {
      * @param callback receives the stage's failure, or null
      */
     void released(OwnedShard shard, Runnable onReturned, Consumer<@Nullable Throwable> callback) {
-        context.handlers().execute(() -> {
+        threads.execute(() -> {
             CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
             Throwable thrown = run(() -> {
                 CompletionStage<?> stage = Objects.requireNonNull(

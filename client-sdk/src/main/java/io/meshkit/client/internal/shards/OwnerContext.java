@@ -41,9 +41,6 @@ public interface OwnerContext {
     /** Returns the executor that runs the application's callbacks. */
     Executor callbacks();
 
-    /** Returns the executor for shard handlers, which may run thousands at once. */
-    Executor handlers();
-
     /** Returns the executor for steps that wait for a call. */
     Executor background();
 

@@ -44,19 +44,10 @@ public final class Callbacks {
         }
     }
 
-    /** Runs a listener, never on the current thread. */
+    /** Runs a listener or handler, never on the current thread. */
     public void executeListener(Runnable listener) {
-        ClientThreads.CALLBACKS.execute(onApplicationExecutor(listener));
-    }
-
-    /** Like {@link #executeListener}, but on a virtual thread if the application has no executor. */
-    public void executeHandler(Runnable handler) {
-        ClientThreads.HANDLERS.execute(onApplicationExecutor(handler));
-    }
-
-    private Runnable onApplicationExecutor(Runnable callback) {
         Executor executor = applicationExecutor;
-        return executor == null ? callback : () -> submitOrTakeBack(executor, callback);
+        ClientThreads.CALLBACKS.execute(executor == null ? listener : () -> submitOrTakeBack(executor, listener));
     }
 
     /** The application's executor may be stuck, or may discard tasks. A listener must still be called. */
@@ -96,7 +87,7 @@ public final class Callbacks {
 
     private static void submit(Executor executor, Runnable task) {
         try {
-            executor.execute(task);
+            ClientThreads.runBlocking(() -> executor.execute(task));
         } catch (RuntimeException | Error e) {
             // The application's executor is full or shut down, but its futures must still complete.
             ClientThreads.CALLBACKS.execute(task);

@@ -1,7 +1,8 @@
 package io.meshkit.client.internal.threads;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -10,18 +11,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads that all clients of a process share. They are daemon threads, which start on demand and exit when idle.
+ * The thread pools that all clients of a process share. They grow on demand, and their daemon threads exit when idle.
  *
  * <p>A <em>client thread</em> works for the SDK itself. Keep-alives and retries depend on these threads, so a call that
  * one of them makes never waits long for the application's code. The other threads run callbacks, and count as the
  * application's own.
  *
- * <p>An application can occupy every carrier of the virtual threads. Calls, keep-alives and the notice that something
- * was lost therefore use platform threads.
+ * <p>All are platform threads. Callbacks that compute, or wait for a class to be initialized, could otherwise occupy
+ * every carrier, and stop the watches that they wait for.
  */
 public final class ClientThreads {
     private static final long IDLE_SECONDS = 5;
-    private static final int RESPONSE_THREADS = 4;
+    private static final int SHARED_THREADS = 4;
+    private static final int RUNNABLE_THREADS_MIN = 2;
 
     /** Client threads for the steps of background tasks, which may wait for a call. */
     public static final Executor BACKGROUND = pool(clientThreads("meshkit-background"));
@@ -29,21 +31,14 @@ public final class ClientThreads {
     /** Threads for the application's callbacks. */
     public static final Executor CALLBACKS = pool(applicationThreads("meshkit-callback"));
 
-    /** Runs the steps of watches, of which there may be thousands whose listeners block. */
-    public static final Executor WATCHES = virtualThreads("meshkit-watch");
-
-    /** Runs shard handlers, of which there may be thousands that block. */
-    static final Executor HANDLERS = virtualThreads("meshkit-handler");
+    /** Runs the steps of all watches. */
+    public static final Executor WATCHES = sharedPool("meshkit-watch");
 
     /**
-     * Handles the responses of the application's calls. The transports' own pools start a thread for each response that
-     * finds none idle. In a process that is short of CPU time, hundreds of those would starve the thread that reads the
-     * sockets.
+     * Handles the responses of all calls. The transports' own pools start a thread for each response that finds none
+     * idle. In a process that is short of CPU time, hundreds of those would starve the thread that reads the sockets.
      */
-    public static final Executor RESPONSES = fixedPool(applicationThreads("meshkit-response"));
-
-    /** The same for the SDK's own calls, which must go on while an application's stages block the other pool. */
-    public static final Executor BACKGROUND_RESPONSES = fixedPool(clientThreads("meshkit-background-response"));
+    public static final Executor RESPONSES = sharedPool("meshkit-response");
 
     private ClientThreads() {}
 
@@ -57,6 +52,26 @@ public final class ClientThreads {
         return Thread.currentThread() instanceof ClientThread;
     }
 
+    /** Runs code that may block. On a thread of {@link #WATCHES} or {@link #RESPONSES}, another one takes over meanwhile. */
+    public static void runBlocking(Runnable code) {
+        try {
+            ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
+                @Override
+                public boolean block() {
+                    code.run();
+                    return true;
+                }
+
+                @Override
+                public boolean isReleasable() {
+                    return false;
+                }
+            });
+        } catch (InterruptedException e) {
+            throw new AssertionError("only a pool that is shut down throws this", e);
+        }
+    }
+
     public static ThreadFactory clientThreads(String name) {
         return factory(name, ClientThread::new);
     }
@@ -67,14 +82,15 @@ public final class ClientThreads {
 
     private static ThreadFactory factory(String name, ThreadFactory constructor) {
         AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = constructor.newThread(task);
-            thread.setName(name + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            // A shared thread must not keep the loader of whichever application happened to start it.
-            thread.setContextClassLoader(ClientThreads.class.getClassLoader());
-            return thread;
-        };
+        return task -> configure(constructor.newThread(task), name + "-" + count.incrementAndGet());
+    }
+
+    private static <T extends Thread> T configure(T thread, String name) {
+        thread.setName(name);
+        thread.setDaemon(true);
+        // A shared thread must not keep the loader of whichever application happened to start it.
+        thread.setContextClassLoader(ClientThreads.class.getClassLoader());
+        return thread;
     }
 
     /** Creates the thread of {@link ClientTimer}, which exits when no client is left. */
@@ -91,22 +107,26 @@ public final class ClientThreads {
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     }
 
-    private static Executor fixedPool(ThreadFactory threads) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                RESPONSE_THREADS,
-                RESPONSE_THREADS,
+    /** Runs any number of tasks on a few threads, and adds threads only for {@link #runBlocking}. */
+    private static Executor sharedPool(String name) {
+        AtomicInteger count = new AtomicInteger();
+        ForkJoinPool pool = new ForkJoinPool(
+                SHARED_THREADS,
+                owner -> configure(
+                        ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(owner),
+                        name + "-" + count.incrementAndGet()),
+                /* handler= */ null,
+                /* asyncMode= */ true,
+                /* corePoolSize= */ 0,
+                /* maximumPoolSize= */ Integer.MAX_VALUE,
+                RUNNABLE_THREADS_MIN,
+                /* saturate= */ _ -> true,
                 IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                threads);
-        pool.allowCoreThreadTimeOut(true);
-        return task -> pool.execute(() -> Callbacks.invoke("a step of a call", task));
-    }
-
-    private static Executor virtualThreads(String name) {
-        ThreadFactory threads = factory(
-                name, Thread.ofVirtual().inheritInheritableThreadLocals(false).factory());
-        return task ->
-                threads.newThread(() -> Callbacks.invoke("a callback", task)).start();
+                TimeUnit.SECONDS);
+        // A thread prefers its own queue, so a watch that submitted itself there would keep the others waiting.
+        return task -> {
+            var _ = pool.externalSubmit(
+                    ForkJoinTask.adapt(() -> Callbacks.invoke("a step of a call or a watch", task)));
+        };
     }
 }

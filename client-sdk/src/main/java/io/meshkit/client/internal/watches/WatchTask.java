@@ -161,7 +161,7 @@ final class WatchTask implements Watch {
         } finally {
             synchronized (this) {
                 listenerThread = null;
-                // An interrupt from close() must not reach the listener's onClosed.
+                // An interrupt from close() must not reach the next watch on this thread.
                 var unused = Thread.interrupted();
             }
         }
@@ -169,11 +169,7 @@ final class WatchTask implements Watch {
 
     /** Calls the listener. If the application's code throws, the event still counts as delivered. */
     private void call(Runnable event) {
-        if (callback == null) {
-            event.run();
-        } else {
-            callback.invoke(event);
-        }
+        ClientThreads.runBlocking(callback == null ? event : () -> callback.invoke(event));
     }
 
     private void finish(@Nullable RegistryException failure) {

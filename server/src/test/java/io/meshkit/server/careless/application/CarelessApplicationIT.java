@@ -186,8 +186,10 @@ class CarelessApplicationIT {
 
     private static Set<Thread> sdkThreads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName()
-                        .matches("meshkit-(client-retry|background|callback|certificate)-\\d+|meshkit-leader-app.*"))
+                .filter(
+                        thread -> thread.getName()
+                                .matches(
+                                        "meshkit-(client-retry|background|callback|watch|certificate)-\\d+|meshkit-leader-app.*"))
                 .collect(Collectors.toSet());
     }
 

@@ -3,6 +3,7 @@ package io.meshkit.server.careless.application;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.FencedLock;
 import io.meshkit.client.Informer;
@@ -27,6 +28,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,8 +79,8 @@ class ManyWatchesIT {
 
     private static long clientThreads() {
         return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread ->
-                        thread.getName().matches("(meshkit-(callback|background)|omnirelay-http3|grpc-default)-.*"))
+                .filter(thread -> thread.getName()
+                        .matches("(meshkit-(watch|callback|background)|omnirelay-http3|grpc-default)-.*"))
                 .count();
     }
 
@@ -131,10 +135,10 @@ class ManyWatchesIT {
     }
 
     @Test
-    void stagesThatBlockEveryResponseThread_stallNoBackgroundTask() throws Exception {
-        int responseThreads = 4;
+    void stageThatBlocksTheSession_stallsNoBackgroundTask() throws Exception {
         CompletableFuture<Void> released = new CompletableFuture<>();
-        AtomicInteger blocked = new AtomicInteger();
+        AtomicBoolean blocked = new AtomicBoolean();
+        Thread test = Thread.currentThread();
         try (MeshKitClient client = registry.quorum
                 .clientBuilder(registry.issueToken().getSecret())
                 .callbackExecutor(Runnable::run)
@@ -143,31 +147,86 @@ class ManyWatchesIT {
             for (int i = 0; i < 100; i++) {
                 client.ping(PATIENCE);
             }
-            Runnable stage = () -> {
-                if (Thread.currentThread().getName().startsWith("meshkit-response")) {
-                    blocked.incrementAndGet();
-                    released.join();
-                }
-            };
-            Await.until("a stage blocks the session", () -> {
-                var _ = client.quorum().whoAmIAsync().thenRun(stage);
-                return blocked.get() > 0;
-            });
-            // A list has a stream of its own.
-            Await.until("stages block the other threads", () -> {
-                var _ = client.callAsync(PeerServiceGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance())
-                        .thenRun(stage);
-                return blocked.get() >= responseThreads;
+            Await.until("a stage blocks the thread that delivers responses", () -> {
+                var unused = client.quorum().whoAmIAsync().thenRun(() -> {
+                    if (Thread.currentThread() != test && !blocked.getAndSet(true)) {
+                        released.join();
+                    }
+                });
+                return blocked.get();
             });
 
             Peer peer =
                     Peer.newBuilder().setId("unstalled").setRole("unstalled").build();
             ServiceRegistration registration = client.register(peer, PATIENCE);
             Await.until("the peer is registered", () -> registration.state() == ServiceRegistration.State.REGISTERED);
-            released.complete(null);
         } finally {
             released.complete(null);
         }
+    }
+
+    @Test
+    void directStagesThatMakeCalls_allGetTheirAnswers() throws Exception {
+        int stages = 32;
+        CountDownLatch running = new CountDownLatch(stages);
+        Thread test = Thread.currentThread();
+        ListPeersRequest list = ListPeersRequest.getDefaultInstance();
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        try (MeshKitClient client = registry.quorum
+                .clientBuilder(registry.issueToken().getSecret())
+                .callbackExecutor(Runnable::run)
+                .build()) {
+            // A list has a stream of its own, so each stage blocks another thread.
+            Await.until("the stages block the threads that deliver responses", () -> {
+                calls.add(client.callAsync(PeerServiceGrpc.getListPeersMethod(), list)
+                        .thenRun(() -> {
+                            if (Thread.currentThread() != test) {
+                                running.countDown();
+                                assertThat(Uninterruptibles.awaitUninterruptibly(running, PATIENCE.multipliedBy(4)))
+                                        .isTrue();
+                                client.call(PeerServiceGrpc.getListPeersMethod(), list);
+                            }
+                        }));
+                return running.getCount() == 0;
+            });
+
+            assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(PATIENCE));
+        }
+    }
+
+    /** On virtual threads, the listeners that wait for this class would pin every carrier. */
+    private static final class WaitsForAWatch {
+        static final boolean IS_SYNCED = awaitWatch();
+
+        private static boolean awaitWatch() {
+            try (Informer<ConfigDocument> informer =
+                    registry.admin.informer(request("initializer")).start()) {
+                return informer.awaitSynced(PATIENCE);
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    @Test
+    void listenersThatWaitForAStaticInitializer_doNotStopItsWatch() {
+        int listeners = 4 * Runtime.getRuntime().availableProcessors();
+        CountDownLatch connected = new CountDownLatch(listeners);
+        List<Boolean> results = new CopyOnWriteArrayList<>();
+        try (MeshKitClient client = client(TransportMode.GRPC)) {
+            for (int i = 0; i < listeners; i++) {
+                client.watch(request("initializer"), message -> {
+                    if (message.hasSynced()) {
+                        connected.countDown();
+                        assertThat(Uninterruptibles.awaitUninterruptibly(connected, PATIENCE))
+                                .isTrue();
+                        results.add(WaitsForAWatch.IS_SYNCED);
+                    }
+                });
+            }
+            Await.until("all listeners have returned", () -> results.size() >= listeners);
+        }
+        assertThat(results).containsOnly(true);
     }
 
     @ParameterizedTest
