@@ -1,8 +1,7 @@
 package io.meshkit.client.internal.threads;
 
+import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -22,8 +21,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class ClientThreads {
     private static final long IDLE_SECONDS = 5;
-    private static final int SHARED_THREADS = 4;
-    private static final int RUNNABLE_THREADS_MIN = 2;
 
     /** Client threads for the steps of background tasks, which may wait for a call. */
     public static final Executor BACKGROUND = pool(clientThreads("meshkit-background"));
@@ -52,26 +49,6 @@ public final class ClientThreads {
         return Thread.currentThread() instanceof ClientThread;
     }
 
-    /** Runs code that may block. On a thread of {@link #WATCHES} or {@link #RESPONSES}, another one takes over meanwhile. */
-    public static void runBlocking(Runnable code) {
-        try {
-            ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
-                @Override
-                public boolean block() {
-                    code.run();
-                    return true;
-                }
-
-                @Override
-                public boolean isReleasable() {
-                    return false;
-                }
-            });
-        } catch (InterruptedException e) {
-            throw new AssertionError("only a pool that is shut down throws this", e);
-        }
-    }
-
     public static ThreadFactory clientThreads(String name) {
         return factory(name, ClientThread::new);
     }
@@ -82,15 +59,14 @@ public final class ClientThreads {
 
     private static ThreadFactory factory(String name, ThreadFactory constructor) {
         AtomicInteger count = new AtomicInteger();
-        return task -> configure(constructor.newThread(task), name + "-" + count.incrementAndGet());
-    }
-
-    private static <T extends Thread> T configure(T thread, String name) {
-        thread.setName(name);
-        thread.setDaemon(true);
-        // A shared thread must not keep the loader of whichever application happened to start it.
-        thread.setContextClassLoader(ClientThreads.class.getClassLoader());
-        return thread;
+        return task -> {
+            Thread thread = constructor.newThread(task);
+            thread.setName(name + "-" + count.incrementAndGet());
+            thread.setDaemon(true);
+            // A shared thread must not keep the loader of whichever application happened to start it.
+            thread.setContextClassLoader(ClientThreads.class.getClassLoader());
+            return thread;
+        };
     }
 
     /** Creates the thread of {@link ClientTimer}, which exits when no client is left. */
@@ -107,26 +83,7 @@ public final class ClientThreads {
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     }
 
-    /** Runs any number of tasks on a few threads, and adds threads only for {@link #runBlocking}. */
     private static Executor sharedPool(String name) {
-        AtomicInteger count = new AtomicInteger();
-        ForkJoinPool pool = new ForkJoinPool(
-                SHARED_THREADS,
-                owner -> configure(
-                        ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(owner),
-                        name + "-" + count.incrementAndGet()),
-                /* handler= */ null,
-                /* asyncMode= */ true,
-                /* corePoolSize= */ 0,
-                /* maximumPoolSize= */ Integer.MAX_VALUE,
-                RUNNABLE_THREADS_MIN,
-                /* saturate= */ _ -> true,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS);
-        // A thread prefers its own queue, so a watch that submitted itself there would keep the others waiting.
-        return task -> {
-            var _ = pool.externalSubmit(
-                    ForkJoinTask.adapt(() -> Callbacks.invoke("a step of a call or a watch", task)));
-        };
+        return new SharedPool(applicationThreads(name), Duration.ofSeconds(IDLE_SECONDS));
     }
 }

@@ -10,6 +10,7 @@ import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.ClientThreads;
+import io.meshkit.client.internal.threads.SharedPool;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -169,7 +170,7 @@ final class WatchTask implements Watch {
 
     /** Calls the listener. If the application's code throws, the event still counts as delivered. */
     private void call(Runnable event) {
-        ClientThreads.runBlocking(callback == null ? event : () -> callback.invoke(event));
+        SharedPool.runBlocking(callback == null ? event : () -> callback.invoke(event));
     }
 
     private void finish(@Nullable RegistryException failure) {
