@@ -21,7 +21,7 @@ public final class SharedPool implements Executor {
 
     SharedPool(ThreadFactory threads, Duration idleTime) {
         pool = new ThreadPoolExecutor(
-                THREADS, Integer.MAX_VALUE, idleTime.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>());
+                THREADS, THREADS, idleTime.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>());
         pool.allowCoreThreadTimeOut(true);
         pool.setThreadFactory(worker -> threads.newThread(() -> {
             ScopedValue.where(CURRENT, this).run(worker);
@@ -60,9 +60,13 @@ public final class SharedPool implements Executor {
     private synchronized void addBlocked(int count) {
         blocked += count;
         int needed = Math.max(THREADS, blocked + FREE_THREADS_MIN);
-        // Shrinking wakes every idle thread, so it is done in large steps.
-        if (needed > pool.getCorePoolSize() || needed <= pool.getCorePoolSize() / 2) {
+        if (needed > pool.getCorePoolSize()) {
+            pool.setMaximumPoolSize(needed);
             pool.setCorePoolSize(needed);
+        } else if (needed <= pool.getCorePoolSize() / 2) {
+            // Shrinking wakes every idle thread, so it is done in large steps.
+            pool.setCorePoolSize(needed);
+            pool.setMaximumPoolSize(needed);
         }
     }
 }
