@@ -175,6 +175,7 @@
                 <classpathDependencyExclude>jakarta.annotation:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.yaml:*</classpathDependencyExclude>
                 <classpathDependencyExclude>com.fasterxml.jackson.core:jackson-annotations</classpathDependencyExclude>
+                <classpathDependencyExclude>tools.jackson.core:*</classpathDependencyExclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
                 <additionalClasspathDependency>
