@@ -87,7 +87,7 @@ public final class Callbacks {
 
     private static void submit(Executor executor, Runnable task) {
         try {
-            SharedPool.runBlocking(() -> executor.execute(task));
+            GrowingPool.runBlocking(() -> executor.execute(task));
         } catch (RuntimeException | Error e) {
             // The application's executor is full or shut down, but its futures must still complete.
             ClientThreads.CALLBACKS.execute(task);

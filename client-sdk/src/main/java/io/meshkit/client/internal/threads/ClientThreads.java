@@ -29,13 +29,13 @@ public final class ClientThreads {
     public static final Executor CALLBACKS = pool(applicationThreads("meshkit-callback"));
 
     /** Runs the steps of all watches. */
-    public static final Executor WATCHES = sharedPool("meshkit-watch");
+    public static final Executor WATCHES = growingPool("meshkit-watch");
 
     /**
      * Handles the responses of all calls. The transports' own pools start a thread for each response that finds none
      * idle. In a process that is short of CPU time, hundreds of those would starve the thread that reads the sockets.
      */
-    public static final Executor RESPONSES = sharedPool("meshkit-response");
+    public static final Executor RESPONSES = growingPool("meshkit-response");
 
     private ClientThreads() {}
 
@@ -83,7 +83,7 @@ public final class ClientThreads {
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     }
 
-    private static Executor sharedPool(String name) {
-        return new SharedPool(applicationThreads(name), Duration.ofSeconds(IDLE_SECONDS));
+    private static Executor growingPool(String name) {
+        return new GrowingPool(applicationThreads(name), Duration.ofSeconds(IDLE_SECONDS));
     }
 }

@@ -10,7 +10,7 @@ import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.ClientThreads;
-import io.meshkit.client.internal.threads.SharedPool;
+import io.meshkit.client.internal.threads.GrowingPool;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -170,7 +170,7 @@ final class WatchTask implements Watch {
 
     /** Calls the listener. If the application's code throws, the event still counts as delivered. */
     private void call(Runnable event) {
-        SharedPool.runBlocking(callback == null ? event : () -> callback.invoke(event));
+        GrowingPool.runBlocking(callback == null ? event : () -> callback.invoke(event));
     }
 
     private void finish(@Nullable RegistryException failure) {

@@ -11,15 +11,15 @@ import java.util.concurrent.TimeUnit;
  * Runs any number of short tasks on four threads, and replaces a thread while it is in {@link #runBlocking}. A
  * ForkJoinPool can do that too, but the application's parallel streams would then run on it and block it. Thread-safe.
  */
-public final class SharedPool implements Executor {
+public final class GrowingPool implements Executor {
     private static final int THREADS = 4;
     private static final int FREE_THREADS_MIN = 2;
-    private static final ScopedValue<SharedPool> CURRENT = ScopedValue.newInstance();
+    private static final ScopedValue<GrowingPool> CURRENT = ScopedValue.newInstance();
 
     private final ThreadPoolExecutor pool;
     private int blocked;
 
-    SharedPool(ThreadFactory threads, Duration idleTime) {
+    GrowingPool(ThreadFactory threads, Duration idleTime) {
         pool = new ThreadPoolExecutor(
                 THREADS, THREADS, idleTime.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>());
         pool.allowCoreThreadTimeOut(true);
@@ -48,7 +48,7 @@ public final class SharedPool implements Executor {
             code.run();
             return;
         }
-        SharedPool current = CURRENT.get();
+        GrowingPool current = CURRENT.get();
         current.addBlocked(1);
         try {
             code.run();

@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class SharedPoolTest {
+class GrowingPoolTest {
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final AtomicInteger started = new AtomicInteger();
 
-    private SharedPool pool(Duration idleTime) {
-        return new SharedPool(
+    private GrowingPool pool(Duration idleTime) {
+        return new GrowingPool(
                 task -> {
                     Thread thread = Thread.ofPlatform().daemon().unstarted(task);
                     threads.add(thread);
@@ -32,9 +32,9 @@ class SharedPoolTest {
         released.complete(null);
     }
 
-    private void block(SharedPool pool, int tasks) {
+    private void block(GrowingPool pool, int tasks) {
         for (int i = 0; i < tasks; i++) {
-            pool.execute(() -> SharedPool.runBlocking(() -> {
+            pool.execute(() -> GrowingPool.runBlocking(() -> {
                 started.incrementAndGet();
                 released.join();
             }));
@@ -44,7 +44,7 @@ class SharedPoolTest {
 
     @Test
     void shortTasks_shareFourThreads() {
-        SharedPool pool = pool(Duration.ofMinutes(5));
+        GrowingPool pool = pool(Duration.ofMinutes(5));
         for (int i = 0; i < 10_000; i++) {
             pool.execute(started::incrementAndGet);
         }
@@ -55,7 +55,7 @@ class SharedPoolTest {
 
     @Test
     void blockedTasks_delayNoOther_whileTheFreeThreadsComeAndGo() {
-        SharedPool pool = pool(Duration.ofNanos(1));
+        GrowingPool pool = pool(Duration.ofNanos(1));
         block(pool, 200);
 
         for (int i = 0; i < 500; i++) {
@@ -64,16 +64,12 @@ class SharedPoolTest {
     }
 
     @Test
-    void addedThreads_exit_whileThePoolIsInUse() {
-        SharedPool pool = pool(Duration.ofMillis(200));
-        block(pool, 200);
+    void addedThreads_exit_withoutWaitingForTheIdleTime() {
+        block(pool(Duration.ofHours(1)), 200);
 
         release();
 
-        Await.every(50).until(() -> {
-            pool.execute(() -> {});
-            return threads.stream().filter(Thread::isAlive).count() < 20;
-        });
+        Await.until(() -> threads.stream().filter(Thread::isAlive).count() < 8);
     }
 
     @Test
