@@ -94,7 +94,10 @@ class LocalNodeTest {
 
     @Test
     void running_isFound_withoutItsPidFile_andByALink() throws Exception {
-        start(QuorumView.EMPTY, "sleep 600");
+        // A process has no command line while setsid replaces itself, and a child of the shell briefly has the same one.
+        Path started = directory.resolve("started");
+        start(QuorumView.EMPTY, ": > '" + started + "'; kill -STOP $$");
+        Await.until(() -> Files.exists(started));
         Files.createSymbolicLink(directory.resolve("link"), layout.directory());
         NodeProcess byLink = new NodeProcess(Layout.of(directory.resolve("link")), NODE);
         assertThat(byLink.find()).isEqualTo(node.process().find()).isPresent();
