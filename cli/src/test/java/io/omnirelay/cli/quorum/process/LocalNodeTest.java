@@ -94,7 +94,7 @@ class LocalNodeTest {
 
     @Test
     void running_isFound_withoutItsPidFile_andByALink() throws Exception {
-        // A process has no command line while setsid replaces itself, and a child of the shell briefly has the same one.
+        // There is no command line while setsid replaces itself. A child of the shell would briefly have the same.
         Path started = directory.resolve("started");
         start(QuorumView.EMPTY, ": > '" + started + "'; kill -STOP $$");
         Await.until(() -> Files.exists(started));
