@@ -64,14 +64,13 @@ final class ConfigurationRow {
      * @param applied the position of the last entry applied to the store
      */
     static void restore(StoreView store, LogPosition applied, Path directory) throws IOException {
-        // Until the log has a configuration, the settings name the members. Ratis keeps a copy of them without a
-        // checksum,
-        // and would prefer it to the settings of a member that rejoins, or refuse settings that were corrected.
+        // Until the log has a configuration, the settings name the members. Ratis keeps a copy without a checksum.
+        // It would prefer that to the settings of a member that rejoins, or refuse settings that were corrected.
         Files.deleteIfExists(directory.resolve(INITIAL_FILE));
         byte[] row = store.get(AppliedRow.TABLE, KEY);
         if (row == null) {
-            // If nothing has been purged, the log has every configuration. Ratis does not start with an unreadable
-            // file.
+            // If nothing has been purged, the log has every configuration.
+            // An unreadable file would keep Ratis from starting.
             if (applied.index() < 0 || readRatisFile(directory).isEmpty()) {
                 Files.deleteIfExists(directory.resolve(FILE));
             }
