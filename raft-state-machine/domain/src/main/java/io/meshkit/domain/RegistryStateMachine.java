@@ -2,8 +2,11 @@ package io.meshkit.domain;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessGate;
+import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.decisions.LaterDecisions;
+import io.meshkit.domain.kernel.Authority;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.DecodedCommand;
@@ -11,6 +14,7 @@ import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.leadership.Fencing;
 import io.meshkit.domain.policies.ApprovalReviews;
+import io.meshkit.domain.policies.LockoutGuard;
 import io.meshkit.domain.policies.PolicyGate;
 import io.meshkit.domain.query.ReadMemory;
 import io.meshkit.domain.rows.Tables;
@@ -78,7 +82,12 @@ public final class RegistryStateMachine {
     }
 
     private RegistryStateMachine(DomainLimits limits, DocumentRules rules) {
-        this.environment = new CommandContext.Environment(limits, rules, RecordKinds.CATALOG, PrincipalAccounts::new);
+        this.environment = new CommandContext.Environment(
+                limits,
+                rules,
+                RecordKinds.CATALOG,
+                PrincipalAccounts::new,
+                new LaterDecisions().and(new LockoutGuard()));
     }
 
     /**
@@ -178,14 +187,27 @@ public final class RegistryStateMachine {
     public SimulateMutationsResponse.Builder simulate(
             StoreView view,
             SimulateMutationsRequest request,
+            Caller caller,
             Function<Message, Command> toCommand,
             long nowMs,
             ReadMemory memory) {
+        boolean isReadOnly = request.getAllowReadOnly()
+                && AccessResolver.resolve(view, caller).isReadOnly(nowMs);
+        AccessGate gate = new AccessGate();
+        Authority.Source rights = (state, accessRevision, sender) -> {
+            Authority authority = gate.resolve(state, accessRevision, sender);
+            return isReadOnly && authority instanceof Grants grants ? grants.asWriter() : authority;
+        };
         EntryApplier applier = new EntryApplier(
-                view, environment, RegistryStateMachine::checkFencing, new AccessGate(), new PolicyGate(), nowMs, 0, 0);
+                view, environment, RegistryStateMachine::checkFencing, rights, new PolicyGate(), nowMs, 0, 0);
         return new MutationSimulation(
-                        applier, environment.limits(), toCommand.andThen(RegistryStateMachine::toRequest), memory)
-                .run(request);
+                        applier,
+                        environment.limits(),
+                        toCommand.andThen(RegistryStateMachine::toRequest),
+                        memory,
+                        request)
+                .run()
+                .setRightsUnchecked(isReadOnly);
     }
 
     /** Returns an applier for use outside the log: it bypasses the apply thread's caches, and has term and index 0. */

@@ -58,6 +58,7 @@ import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RaiseFencingFloorRequest;
 import io.meshkit.v1.Rebalance;
 import io.meshkit.v1.RecordAuthoritiesRequest;
+import io.meshkit.v1.RecordCallersRequest;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
 import io.meshkit.v1.RecoverRequest;
@@ -110,6 +111,7 @@ class CommandsTest {
             SeedAccessRequest.getDescriptor(),
             RecordDenialsRequest.getDescriptor(),
             RecordTokenUseRequest.getDescriptor(),
+            RecordCallersRequest.getDescriptor(),
             NoteMemberRequest.getDescriptor(),
             MoveShardsRequest.getDescriptor(),
             AdvanceRebalancePlanRequest.getDescriptor(),

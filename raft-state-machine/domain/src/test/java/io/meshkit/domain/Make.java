@@ -2,9 +2,13 @@ package io.meshkit.domain;
 
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.JsonFormat;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.Cluster;
@@ -218,6 +222,23 @@ public final class Make {
 
     public static DeleteConfigRequest deleteConfig(String name) {
         return DeleteConfigRequest.newBuilder().setName(name).build();
+    }
+
+    /** @param text the name of an RPC, and its request in protobuf's text format */
+    public static Message request(String text) {
+        String[] parts = text.split(" ", 2);
+        Message.Builder request = CommandHandlers.all().stream()
+                .<Message>map(CommandHandler::requestPrototype)
+                .filter(prototype -> Requests.rpcName(prototype).equals(parts[0]))
+                .findFirst()
+                .orElseThrow()
+                .newBuilderForType();
+        try {
+            TextFormat.merge(parts[1], request);
+        } catch (TextFormat.ParseException e) {
+            throw new AssertionError(text, e);
+        }
+        return request.build();
     }
 
     static FieldMask mask(String... paths) {

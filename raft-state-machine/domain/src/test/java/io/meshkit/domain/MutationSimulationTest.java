@@ -10,6 +10,7 @@ import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.SimulateMutationsRequest;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.meshkit.v1.SimulatedMutation;
+import java.util.Collections;
 import org.junit.jupiter.api.Test;
 
 class MutationSimulationTest {
@@ -30,6 +31,7 @@ class MutationSimulationTest {
                 .simulate(
                         registry.store,
                         request.build(),
+                        Registry.ROOT,
                         mutation -> Commands.withRequestId(Commands.wrap(mutation, "alice"), "r"),
                         registry.nowMs,
                         ReadMemory.UNLIMITED)
@@ -44,6 +46,28 @@ class MutationSimulationTest {
                         .getRefusalsMap())
                 .containsOnlyKeys(0, 3);
         assertThat(simulate(of(shard)).getRefusalsMap()).containsOnlyKeys(0);
+    }
+
+    @Test
+    void chosenOrder_putsEachMutationAfterThoseThatItNeeds() {
+        Message policy =
+                Make.request("PutActionPolicy action_policy {id: 'p' verbs: 'UpsertShard' require_reason: true}");
+
+        SimulateMutationsResponse response =
+                simulate(of(policy, Make.shard("n", "s", "p"), Make.deleteShard("n", "s"), Make.register("p"))
+                        .setChooseOrder(true));
+
+        assertThat(response.getRefusalsMap()).isEmpty();
+        assertThat(response.getRoundsList()).containsExactly(10, 1, 1, 0);
+    }
+
+    @Test
+    void oversizedRequest_isRefusedAsAWhole() {
+        assertThatThrownBy(() -> simulate(of(Make.register("p")).setReason("r".repeat(2_000))))
+                .hasMessageContaining("reason");
+        assertThatThrownBy(() -> simulate(
+                        of(Collections.nCopies(10_001, Make.register("p")).toArray(Message[]::new))))
+                .hasMessageContaining("10000");
     }
 
     @Test

@@ -87,7 +87,11 @@ class ServiceIsolationTest {
     @Test
     void selectorWithoutRole_needsConfirmationOnceRolesAreLimited_butAnExistingOneCanBeChanged() {
         given(put(service("old").setLabelSelector("app=pay")));
-        admin(Binding.newBuilder().addPeerRoles("shop"));
+        // Only an earlier release, or a restore of access, can have left such a binding beside an open service.
+        registry.apply(Commands.wrapAsSystem(
+                Make.request(
+                        "SeedAccess restore: true bindings {principal: 'shop' role: 'mesh.admin' peer_roles: 'shop'}"),
+                "meshkit:upkeep"));
 
         assertThat(refusal(ROOT, service("new").setLabelSelector("app=pay"))).isEqualTo(ErrorCode.INVALID_REQUEST);
         given(put(service("new").setLabelSelector("app=pay").setAnyRole(true)));

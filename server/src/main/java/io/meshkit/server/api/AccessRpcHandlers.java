@@ -3,9 +3,9 @@ package io.meshkit.server.api;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.access.Grants;
+import io.meshkit.domain.AccessReview;
+import io.meshkit.domain.access.Subjects;
 import io.meshkit.domain.rpc.Caller;
-import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.options.Scope;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.Principal;
@@ -14,11 +14,7 @@ import io.meshkit.server.security.access.AccessState;
 import io.meshkit.server.security.access.Spiffe;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CanIRequest;
-import io.meshkit.v1.CanIResponse;
 import io.meshkit.v1.Credential;
-import io.meshkit.v1.ErrorDetail;
-import io.meshkit.v1.ReadInfo;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -41,51 +37,36 @@ public record AccessRpcHandlers(Reads reads, AccessState access) {
                         GrantValidator.suggestRpc(
                                 request.getVerb(),
                                 Contract.rpcs().stream().map(Rpc::name).toList())));
-        Caller caller = principal.caller();
-        if (!request.getPrincipal().isEmpty() && !request.getPrincipal().equals(principal.name())) {
-            if (!principal.holds(Scope.SCOPE_ADMIN, access.clock().millis())) {
-                throw RegistryException.of(
-                        ErrorCode.FORBIDDEN,
-                        principal.name() + " may not check the permissions of other principals",
-                        "Use a credential that has mesh.admin for all records.");
-            }
-            caller = new Caller(
-                    request.getPrincipal(),
-                    Credential.newBuilder()
-                            .setMethod(HYPOTHETICAL_METHOD)
-                            .addAllGroups(groups(request))
-                            .build());
+        boolean isAboutOther =
+                !request.getPrincipal().isEmpty() && !request.getPrincipal().equals(principal.name());
+        if (isAboutOther && !principal.holds(Scope.SCOPE_ADMIN, access.clock().millis())) {
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    principal.name() + " may not check the permissions of other principals",
+                    "Use a credential that has mesh.admin for all records.");
         }
-        Caller subject = caller;
-        AccessReview review = new AccessReview(rpc, request);
-        // Evaluates against the store at the consistency level that the request asks for.
-        return reads.readAtLevel(request.getRead(), deadline, (view, info) -> evaluate(view, info, subject, review));
+        AccessReview review = new AccessReview(
+                rpc.access(), rpc.requestPrototype(), rpc.responsePrototype().getDescriptorForType(), request);
+        return reads.readAtLevel(request.getRead(), deadline, (view, info) -> {
+            long nowMs = access.clock().millis();
+            Caller subject = isAboutOther ? otherCaller(view, request, nowMs) : principal.caller();
+            return review.evaluate(view, access.grants(view, subject), nowMs)
+                    .setReadInfo(info)
+                    .build();
+        });
     }
 
-    /** Returns the groups named in the request, plus those derived from the principal's SPIFFE id. */
-    private static SortedSet<String> groups(CanIRequest request) {
+    private static Caller otherCaller(StoreView view, CanIRequest request, long nowMs) {
         TreeSet<String> groups = new TreeSet<>(request.getGroupsList());
         groups.addAll(Spiffe.groups(request.getPrincipal()));
-        return groups;
-    }
-
-    private CanIResponse evaluate(StoreView view, ReadInfo info, Caller subject, AccessReview review) {
-        Grants grants = access.grants(view, subject);
-        long nowMs = access.clock().millis();
-        RpcRule rule = review.rpc().access();
-        ErrorDetail refusal = review.refusal(view, grants, nowMs);
-        CanIResponse.Builder response = CanIResponse.newBuilder()
-                .setAllowed(refusal == null)
-                .addAllBindings(review.allowingBindings(view, grants, nowMs))
-                .setPrincipal(subject.principal())
-                .addAllRights(grants.heldRights(nowMs))
-                .setScope(RpcRule.scopeName(rule.scope()))
-                .setReadInfo(info);
-        if (refusal == null) {
-            response.addAllRequirements(review.requirements(view));
-        } else {
-            response.setReason(refusal.getMessage());
+        if (request.getWithKnownGroups()) {
+            groups.addAll(Subjects.knownGroups(view, request.getPrincipal(), nowMs));
         }
-        return response.build();
+        return new Caller(
+                request.getPrincipal(),
+                Credential.newBuilder()
+                        .setMethod(HYPOTHETICAL_METHOD)
+                        .addAllGroups(groups)
+                        .build());
     }
 }

@@ -2,8 +2,6 @@ package io.meshkit.server.api;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.rpc.RpcRule;
-import io.meshkit.server.runtime.calls.PreprocessedRequest;
-import io.meshkit.server.runtime.calls.Principal;
 import io.meshkit.v1.PutActionPolicyRequest;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
@@ -17,7 +15,7 @@ import java.util.stream.Collectors;
 public final class ActionPolicyValidator {
     private ActionPolicyValidator() {}
 
-    static PreprocessedRequest validate(PutActionPolicyRequest request, Principal principal) {
+    static void validate(PutActionPolicyRequest request) {
         SortedSet<String> mutations = RpcRule.mutationNames();
         for (int i = 0; i < request.getActionPolicy().getVerbsCount(); i++) {
             String rpcName = request.getActionPolicy().getVerbs(i);
@@ -25,6 +23,12 @@ public final class ActionPolicyValidator {
             boolean matchesMutation = rpcName.endsWith("*")
                     ? mutations.stream().anyMatch(rpc -> rpc.startsWith(rpcName.substring(0, rpcName.length() - 1)))
                     : mutations.contains(rpcName);
+            if (rpcName.equals("EndAccess")) {
+                throw RegistryException.invalidField(
+                        "actionPolicy.verbs[" + i + "]",
+                        "no policy applies to EndAccess, because nothing may delay it",
+                        "Remove it from the list.");
+            }
             if (!matchesMutation) {
                 throw RegistryException.invalidField(
                         "actionPolicy.verbs[" + i + "]",
@@ -34,7 +38,6 @@ public final class ActionPolicyValidator {
                         suggestMutations(rpcName, mutations));
             }
         }
-        return new PreprocessedRequest(request);
     }
 
     private static String suggestMutations(String name, SortedSet<String> mutations) {

@@ -56,7 +56,7 @@ final class GrantValidator {
         }
     }
 
-    static PreprocessedRequest validateBinding(GrantAccessRequest request, Principal principal) {
+    static void validateBinding(GrantAccessRequest request) {
         Binding binding = request.getBinding();
         requireNoSecret("binding.principal", binding.getPrincipal());
         requireNoSecret("binding.group", binding.getGroup());
@@ -64,7 +64,6 @@ final class GrantValidator {
             requireKnown("binding.verbs", binding.getVerbsList());
             requireEffective(binding);
         }
-        return new PreprocessedRequest(request);
     }
 
     static PreprocessedRequest validateRole(PutRoleRequest request, Principal principal) {

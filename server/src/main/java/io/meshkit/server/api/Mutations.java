@@ -6,6 +6,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.kernel.Dedupe;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
@@ -24,6 +25,8 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.FileMode;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.SimulateMutationsRequest;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.omnirelay.transport.WireForm;
@@ -77,7 +80,7 @@ public record Mutations(
             // 2. Generate secrets, wrap the request in a command, and validate it.
             PreprocessedRequest preprocessed =
                     rpcs.preprocessorOf(request.getClass()).preprocess(request, caller);
-            Command command = buildCommand(preprocessed.request(), caller);
+            Command command = Commands.withPayloadHash(buildCommand(withKnownOptions(preprocessed.request()), caller));
             requireFeatureLevel(command, deadline);
 
             // 3. Get the outcome: from the leader, which has the command replicated and applied, or from a snapshot.
@@ -114,17 +117,15 @@ public record Mutations(
             StoreView view, SimulateMutationsRequest request, Principal caller, Deadline deadline) {
         Function<Message, Command> toCommand = mutation -> {
             Message valid = RequestValidator.validate(mutation, _ -> Optional.empty());
-            Command command = buildCommand(
-                    rpcs.preprocessorOf(valid.getClass())
-                            .preprocess(valid, caller)
-                            .request(),
-                    caller);
-            requireFeatureLevel(command, deadline);
-            return command;
+            Message preprocessed = rpcs.preprocessorOf(valid.getClass())
+                    .preprocess(valid, caller)
+                    .request();
+            requireFeatureLevel(Commands.wrap(withKnownOptions(preprocessed), caller.caller()), deadline);
+            return buildCommand(preprocessed, caller);
         };
         try (ReadHeap heap = new ReadHeap()) {
             SimulateMutationsResponse.Builder response =
-                    stateMachine.simulate(view, request, toCommand, clock.millis(), bytes -> {
+                    stateMachine.simulate(view, request, caller.caller(), toCommand, clock.millis(), bytes -> {
                         if (deadline.passed()) {
                             throw RegistryException.of(
                                     ErrorCode.LIMIT_EXCEEDED,
@@ -154,12 +155,22 @@ public record Mutations(
                 snapshot, caller.name(), Requests.options(request).getRequestId()));
     }
 
+    /** Until the upgrade is finalized, only the simulation of a plan checks a file against later decisions. */
+    private Message withKnownOptions(Message request) {
+        MutationOptions options = Requests.options(request);
+        return options.getFileMode() == FileMode.FILE_MODE_UNSPECIFIED
+                        || replica.featureLevel() >= FeatureLevel.ACCESS_GUARDS
+                ? request
+                : Requests.withOptions(
+                        request,
+                        options.toBuilder().clearFileMode().clearUndoDecision().build());
+    }
+
     private Command buildCommand(Message request, Principal principal) {
         Command wrappedCommand = Commands.wrap(request, principal.caller());
-        Command command = Commands.withPayloadHash(
-                Commands.requestId(wrappedCommand).isEmpty()
-                        ? Commands.withRequestId(wrappedCommand, requestIds.get())
-                        : wrappedCommand);
+        Command command = Commands.requestId(wrappedCommand).isEmpty()
+                ? Commands.withRequestId(wrappedCommand, requestIds.get())
+                : wrappedCommand;
         if (command.getSerializedSize() > requestBytesMax) {
             throw RegistryException.of(
                     ErrorCode.LIMIT_EXCEEDED,

@@ -1,20 +1,17 @@
 package io.meshkit.server.api;
 
 import com.google.protobuf.Descriptors;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.AccessReview;
 import io.meshkit.domain.kernel.RecordKind;
-import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.options.Annotations;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.options.VerbRule;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -26,9 +23,6 @@ import java.util.Optional;
  * @param responsePrototype the default instance of the response type
  */
 public record Rpc(MethodDescriptor<Message, Message> method, VerbRule rule, Message responsePrototype) {
-
-    /** The RPCs that decide an approval. They are authorized against the records of the mutation to be approved. */
-    private static final List<String> APPROVAL_RPCS = List.of("ApproveMutation", "RejectMutation");
 
     /**
      * Reads the rule of a generated gRPC method.
@@ -79,20 +73,7 @@ public record Rpc(MethodDescriptor<Message, Message> method, VerbRule rule, Mess
      * Returns the kind of the single record that the RPC acts on, if any. Lease RPCs count as acting on a peer record.
      */
     Optional<RecordKind<?>> recordKind() {
-        // This is true for the lease RPCs, which authorize each lease separately.
-        if (access().needsPerRecordCheck()) {
-            return Optional.of(PeerKind.PEER);
-        }
-        if (APPROVAL_RPCS.contains(name())) {
-            return Optional.empty();
-        }
-        // Otherwise the kind is given by the response's first singular field that is named after a record kind.
-        return responsePrototype.getDescriptorForType().getFields().stream()
-                .filter(field -> !field.isRepeated())
-                .map(FieldDescriptor::getName)
-                .filter(RecordKinds.names()::contains)
-                .findFirst()
-                .map(RecordKinds::ofName);
+        return AccessReview.recordKind(access(), responsePrototype.getDescriptorForType());
     }
 
     String responseName() {

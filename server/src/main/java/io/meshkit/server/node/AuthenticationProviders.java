@@ -8,6 +8,7 @@ import io.meshkit.server.security.access.AccessState;
 import io.meshkit.server.security.access.AuthRecheck;
 import io.meshkit.server.security.access.AuthenticationProvider;
 import io.meshkit.server.security.access.Authenticator;
+import io.meshkit.server.security.access.CallerRecorder;
 import io.meshkit.server.security.access.IssuedCertificates;
 import io.meshkit.server.security.access.JoinTokenProvider;
 import io.meshkit.server.security.access.MtlsProvider;
@@ -46,7 +47,8 @@ final class AuthenticationProviders {
                 timeoutMs ->
                         issuers.awaitRequestedFetches(timeoutMs) | tryReadBarrier(nodeServices.barrier(), timeoutMs),
                 System::nanoTime);
-        return new Authenticator(List.copyOf(providers), access, recheck, clients.denials());
+        CallerRecorder callers = new CallerRecorder(nodeServices.replica(), nodeServices::submit, node.clock());
+        return new Authenticator(List.copyOf(providers), access, recheck, clients.denials(), callers::onAuthorized);
     }
 
     private static boolean tryReadBarrier(ReadBarrier barrier, long timeoutMs) {

@@ -23,6 +23,7 @@ import io.meshkit.server.security.access.DenialRecorder;
 import io.omnirelay.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -161,7 +162,15 @@ public final class ClientApiWiring {
                 clientState.denials().unrecordedCounter());
         context.node.shutdownStack().add("denied attempts", recorder.start());
         new AccessRpcHandlers(context.reads, clientState.access()).addTo(context.rpcs);
-        AccessPreprocessors.addTo(context.rpcs, context.nodeServices.random());
+        Supplier<List<String>> issuerPrefixes = context.node
+                .liveConfig()
+                .value(
+                        "prefixes of issuers",
+                        config -> config.jwtIssuers().stream()
+                                .map(jwt -> jwt.rules().prefix())
+                                .toList());
+        AccessPreprocessors.addTo(
+                context.rpcs, context.nodeServices.random(), issuerPrefixes, context.replica::featureLevel);
     }
 
     /** Serves membership changes, upgrades, clock repair, and scrubs, which verify the checksums of a node's files. */

@@ -7,6 +7,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.AccessReview;
 import io.meshkit.domain.CommandHandlers;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.Queries;
@@ -332,12 +333,12 @@ class AccessReviewProperties {
         try (StoreSnapshot view = replica.snapshot()) {
             Grants grants = access.grants(view, caller("team"));
             for (Probe probe : PROBES) {
-                AccessReview question = new AccessReview(probe.verb(), probe.on());
-                boolean allowed = question.refusal(view, grants, NOW_MS) == null;
+                AccessReview question = reviewOf(probe);
+                boolean allowed = question.evaluate(view, grants, NOW_MS).getAllowed();
                 if (probe.verb().kind() == VerbKind.VERB_KIND_READ) {
                     assertThat(allowed).as(probe.toString()).isEqualTo(reads(view, access, grants, probe));
                 } else {
-                    checkMutation(view, question, allowed, probe);
+                    checkMutation(view, question.evaluate(view, grants, NOW_MS).getRequirementsList(), allowed, probe);
                 }
             }
         }
@@ -353,11 +354,14 @@ class AccessReviewProperties {
             allowedAlone.put(
                     binding.getId(),
                     reviewAll(
-                            List.of(binding), (review, view, grants) -> review.refusal(view, grants, NOW_MS) == null));
+                            List.of(binding),
+                            (review, view, grants) ->
+                                    review.evaluate(view, grants, NOW_MS).getAllowed()));
         }
 
-        List<List<String>> named =
-                reviewAll(bindings, (review, view, grants) -> review.allowingBindings(view, grants, NOW_MS));
+        List<List<String>> named = reviewAll(
+                bindings,
+                (review, view, grants) -> review.evaluate(view, grants, NOW_MS).getBindingsList());
 
         IntStream.range(0, PROBES.size())
                 .forEach(i -> assertThat(named.get(i))
@@ -365,6 +369,12 @@ class AccessReviewProperties {
                         .isEqualTo(allowedAlone.keySet().stream()
                                 .filter(id -> allowedAlone.get(id).get(i))
                                 .toList()));
+    }
+
+    private static AccessReview reviewOf(Probe probe) {
+        Rpc rpc = probe.verb();
+        return new AccessReview(
+                rpc.access(), rpc.requestPrototype(), rpc.responsePrototype().getDescriptorForType(), probe.on());
     }
 
     private interface Question<T> {
@@ -377,12 +387,13 @@ class AccessReviewProperties {
         try (StoreSnapshot view = replica.snapshot()) {
             Grants grants = TestAccess.state(replica).grants(view, caller("team"));
             return PROBES.stream()
-                    .map(probe -> question.ask(new AccessReview(probe.verb(), probe.on()), view, grants))
+                    .map(probe -> question.ask(reviewOf(probe), view, grants))
                     .toList();
         }
     }
 
-    private static void checkMutation(StoreView view, AccessReview question, boolean allowed, Probe probe) {
+    private static void checkMutation(
+            StoreView view, List<PolicyRequirement> requirements, boolean allowed, Probe probe) {
         CommandOutcome outcome =
                 new RegistryStateMachine().dryRun(view, Commands.wrap(probe.request(), caller("team")), NOW_MS);
         // The question cannot name the records that a request refers to, which are checked after its own.
@@ -394,7 +405,7 @@ class AccessReviewProperties {
         }
         MutationResult result = result(probe.request(), outcome);
         if (result.getChanged()) {
-            assertThat(question.requirements(view))
+            assertThat(requirements)
                     .as(probe.toString())
                     .extracting(PolicyRequirement::getPolicy, PolicyRequirement::getKind)
                     .isEqualTo(result.getRequirementsList().stream()

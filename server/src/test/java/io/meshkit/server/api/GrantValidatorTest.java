@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.options.Scope;
 import io.meshkit.server.runtime.calls.RpcHandlers;
 import io.meshkit.server.runtime.calls.TestHandlers;
@@ -16,13 +17,15 @@ import io.meshkit.v1.Permission;
 import io.meshkit.v1.PutRoleRequest;
 import io.meshkit.v1.Role;
 import java.security.SecureRandom;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GrantValidatorTest {
-    private final RpcHandlers minting = TestHandlers.of(rpcs -> AccessPreprocessors.addTo(rpcs, new SecureRandom()));
+    private final RpcHandlers minting = TestHandlers.of(rpcs ->
+            AccessPreprocessors.addTo(rpcs, new SecureRandom(), () -> List.of("jwt.corp:"), () -> FeatureLevel.NEWEST));
 
     private void mint(Message request) {
         minting.preprocessorOf(request.getClass()).preprocess(request, TestAccess.principal("ann", Scope.SCOPE_ADMIN));

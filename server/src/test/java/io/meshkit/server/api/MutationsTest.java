@@ -15,6 +15,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.Grants;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.ApplyListener;
@@ -82,7 +83,8 @@ class MutationsTest {
             () -> "made-" + idsMade.incrementAndGet(),
             2_000,
             new RegistryStateMachine(),
-            TestHandlers.of(rpcs -> AccessPreprocessors.addTo(rpcs, new SecureRandom())),
+            TestHandlers.of(rpcs -> AccessPreprocessors.addTo(
+                    rpcs, new SecureRandom(), () -> List.of("jwt.corp:"), () -> FeatureLevel.NEWEST)),
             TestAccess.denials(),
             (ids, principal) -> renewed.addAll(ids),
             NodeClock.system());

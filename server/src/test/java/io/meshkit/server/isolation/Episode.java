@@ -237,7 +237,10 @@ final class Episode {
                 String id = approvalOf(send(operation.map(own -> own + REVIEWED), "request_approval: true"));
                 if (!id.isEmpty()) {
                     call(Job.APPROVER, TestRegistry.rpc("RejectMutation"), "options {dry_run: true} id: '" + id + "'");
-                    call(Job.APPROVER, TestRegistry.rpc("ApproveMutation"), "id: '" + id + "'");
+                    Rpc approve = TestRegistry.rpc("ApproveMutation");
+                    if (call(Job.APPROVER, approve, "id: '" + id + "'").succeeded()) {
+                        alsoSucceeded.add(approve);
+                    }
                     call(Job.APPROVER, TestRegistry.rpc("ReviewApprovals"), "with_changes: true");
                     Rpc apply = TestRegistry.rpc("ApplyApproval");
                     if (call(job, apply, "options {dry_run: true} id: '" + id + "'")

@@ -156,7 +156,12 @@ class OpenApiContractTest {
                         "orderBy",
                         "holderNodeId");
         assertThat(names("/meshkit/peers/{id}", "patch", "query"))
-                .containsExactly("options.expectedVersion", "updateMask", "mergePaths");
+                .containsExactly(
+                        "options.expectedVersion",
+                        "options.fileMode",
+                        "options.undoDecision",
+                        "updateMask",
+                        "mergePaths");
         assertThat(names("/meshkit/peers", "post", "query")).isEmpty();
     }
 

@@ -79,16 +79,14 @@ public final class AccessQueries {
         String search = Filters.parseSearch(request.getSearch(), check);
         Predicate<AccessToken> filter = token -> Filters.equal(request.getPrincipal(), token.getPrincipal())
                 && Filters.equal(request.getBatchId(), token.getBatchId())
-                && (!request.hasExpiresBefore() || expiresAtMs(token) < Times.unixMs(request.getExpiresBefore()))
-                && (!request.hasExpiresAfter() || expiresAtMs(token) >= Times.unixMs(request.getExpiresAfter()))
+                && (!request.hasExpiresBefore()
+                        || TokenKind.expiresAtMs(token) < Times.unixMs(request.getExpiresBefore()))
+                && (!request.hasExpiresAfter()
+                        || TokenKind.expiresAtMs(token) >= Times.unixMs(request.getExpiresAfter()))
                 && Filters.containsIgnoringCase(search, token.getId())
                 && (!request.hasUnusedSince() || isUnused(view, token, Times.unixMs(request.getUnusedSince())));
         return RecordList.of(TOKEN, filter)
                 .respond(view, request, request.getPage(), ListTokensResponse.newBuilder(), check);
-    }
-
-    private static long expiresAtMs(AccessToken token) {
-        return token.hasExpiresAt() ? Times.unixMs(token.getExpiresAt()) : Long.MAX_VALUE;
     }
 
     /** Returns true if the token has been neither used nor changed since that time. */

@@ -1,5 +1,6 @@
 package io.meshkit.domain.access;
 
+import static io.meshkit.domain.access.AccessEndKind.ACCESS_END;
 import static io.meshkit.domain.access.BindingKind.BINDING;
 import static io.meshkit.domain.access.RoleKind.ROLE;
 import static io.meshkit.domain.access.TokenKind.TOKEN;
@@ -7,6 +8,7 @@ import static io.meshkit.domain.bootstrap.CertificateKind.CERTIFICATE;
 import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import com.google.protobuf.Timestamp;
+import io.meshkit.domain.bootstrap.ReplicatedCertificates;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
@@ -14,11 +16,14 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessEnd;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.Credential;
 import io.meshkit.v1.Permission;
 import io.meshkit.v1.Role;
 import io.meshkit.v1.WorkloadCertificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +56,7 @@ public final class AccessResolver {
                 return Grants.invalid(caller, "the token was revoked");
             }
             groups = token.getGroupsList();
-            expiresAtMs = expiresAtMs(token.hasExpiresAt(), token.getExpiresAt());
+            expiresAtMs = TokenKind.expiresAtMs(token);
             scopeMax = orAdmin(token.getScopeMax());
         }
         if (caller.credential().getMethod().equals(Caller.MTLS_METHOD) && isRevoked(view, caller)) {
@@ -64,11 +69,42 @@ public final class AccessResolver {
         if (Blocks.isBlocked(view, caller.principal())) {
             return Grants.invalid(caller, "the access of " + caller.principal() + " was ended");
         }
+        AccessEnd end = laterEnd(view, caller);
+        if (end != null) {
+            return Grants.invalid(
+                    caller,
+                    "the credential is not newer than the end of the access of " + caller.principal() + " at "
+                            + Instant.ofEpochMilli(Times.unixMs(end.getEndedAt())));
+        }
         addGrants(view, BindingKind.byPrincipalPrefix(caller.principal()), scopeMax, grants);
         for (String group : new TreeSet<>(groups)) {
             addGrants(view, BindingKind.byGroupPrefix(group), scopeMax, grants);
         }
         return Grants.of(caller, grants, expiresAtMs);
+    }
+
+    /** Returns the end of access that the caller's JWT or certificate precedes, or null. Tokens are removed instead. */
+    private static @Nullable AccessEnd laterEnd(StoreView view, Caller caller) {
+        Credential credential = caller.credential();
+        boolean isCertificate = credential.getMethod().equals(Caller.MTLS_METHOD);
+        AccessEnd end = isCertificate || credential.getMethod().equals(Caller.JWT_METHOD)
+                ? ACCESS_END.get(view, ACCESS_END.ref(caller.principal()))
+                : null;
+        if (end == null) {
+            return null;
+        }
+        long endedAtMs = Times.unixMs(end.getEndedAt());
+        WorkloadCertificate recorded =
+                isCertificate ? CERTIFICATE.get(view, CERTIFICATE.ref(credential.getId())) : null;
+        long issuedAtMs =
+                recorded == null ? credential.getIssuedAtMs() : Times.unixMs(ReplicatedCertificates.joinedAt(recorded));
+        // The operator of the machines must be able to restore the access of an administrator's certificate.
+        boolean isRestored = isCertificate
+                && Blocks.bindingsOf(view, caller.principal()).stream()
+                        .map(Binding::getMeta)
+                        .anyMatch(meta -> Caller.isReserved(meta.getUpdatedBy())
+                                && Times.unixMs(meta.getUpdatedAt()) > endedAtMs);
+        return issuedAtMs > endedAtMs || isRestored ? null : end;
     }
 
     /** Returns the caller's groups, from its token's record if it has one, otherwise from its credential. */

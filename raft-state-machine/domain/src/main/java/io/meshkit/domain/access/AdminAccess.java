@@ -7,25 +7,22 @@ import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.RpcRule;
-import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Permission;
+import io.meshkit.v1.RegistryRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes until when at least one caller can administer the registry, so that a lockout can be prevented.
- * Administering requires a role binding that grants {@code mesh.admin} everywhere and without expiry, and a valid
- * credential of somebody whom the binding names.
- *
- * <p>Subjects that authenticate by client certificate or JWT are assumed to have a credential, because the registry
- * does not see those credentials. All others need a token that the registry has issued.
+ * Finds the bindings that make administrators: they grant {@code mesh.admin} everywhere and without expiry. It also
+ * computes until when somebody has a credential for one, for the quorum's status and for {@link EarlierLockoutCheck}.
+ * Both assume that a SPIFFE id or a name with the prefix {@code jwt:} has a credential.
  */
 public final class AdminAccess {
     /** The result of {@link #expiresAtMs} if admin access never expires. */
@@ -67,7 +64,12 @@ public final class AdminAccess {
 
     /** Returns when the last admin access expires: Unix ms, {@link #NEVER_EXPIRES} or {@link #NONE}. */
     public static long expiresAtMs(StoreView view, long timeMs) {
-        return expiresAtMs(view, timeMs, ProposedChange.NOTHING);
+        long assumedMs = expiresAtMs(view, timeMs, ProposedChange.NOTHING);
+        return assumedMs == NEVER_EXPIRES
+                ? assumedMs
+                : Administrator.findAll(view, timeMs, null).stream()
+                        .mapToLong(Administrator::untilMs)
+                        .reduce(assumedMs, Math::max);
     }
 
     static long expiresAtMs(StoreView view, long timeMs, ProposedChange change) {
@@ -98,7 +100,7 @@ public final class AdminAccess {
                         && isUnrestricted(token)
                         && (principals.contains(token.getPrincipal())
                                 || token.getGroupsList().stream().anyMatch(groups::contains));
-                long tokenExpiresAtMs = token.hasExpiresAt() ? Times.unixMs(token.getExpiresAt()) : NEVER_EXPIRES;
+                long tokenExpiresAtMs = TokenKind.expiresAtMs(token);
                 if (grantsAdmin && tokenExpiresAtMs > timeMs) {
                     latestExpiryMs = Math.max(latestExpiryMs, tokenExpiresAtMs);
                 }
@@ -113,6 +115,24 @@ public final class AdminAccess {
                 .anyMatch(binding -> binding.hasGroup()
                         ? token.getGroupsList().contains(binding.getGroup())
                         : binding.getPrincipal().equals(token.getPrincipal()));
+    }
+
+    /** Returns true if any binding grants {@code mesh.admin} everywhere and without expiry. */
+    public static boolean isBound(StoreView view) {
+        return !adminBindings(view, ProposedChange.NOTHING).isEmpty();
+    }
+
+    /** Returns true if the binding, role or token may be one on which an administrator depends. */
+    public static boolean mayDependOn(StoreView view, RegistryRecord record) {
+        return switch (record.getRecordCase()) {
+            case BINDING ->
+                grantsFullAdmin(
+                        record.getBinding(),
+                        AccessResolver.permissions(view, record.getBinding().getRole()));
+            case ROLE -> grantsFullAdmin(record.getRole().getPermissionsList());
+            case TOKEN -> isUnrestricted(record.getToken()) && namesHolderOf(view, record.getToken());
+            default -> false;
+        };
     }
 
     /** Returns true if the token allows everything that its principal may do. */

@@ -3,6 +3,7 @@ package io.meshkit.domain.access;
 import static io.meshkit.domain.access.BindingKind.BINDING;
 import static io.meshkit.domain.access.RoleKind.ROLE;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
@@ -11,10 +12,13 @@ import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.BindingMutationResponse;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.FileMode;
 import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RevokeAccessRequest;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -23,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the GrantAccess and RevokeAccess mutations, which create and remove bindings. A binding grants a role to a
- * principal or a group. Unless the request sets {@code force}, a change is rejected if the binding would grant nothing
- * (checked from the feature level STRICT_ACCESS on), or if it would lock all administrators out.
+ * principal or a group.
  */
 public final class BindingHandlers {
     private static final int ID_HASH_BYTES = 8;
@@ -79,13 +82,62 @@ public final class BindingHandlers {
                     "Create the role first, or use mesh.observe, mesh.read, mesh.operate or mesh.admin."));
         }
         boolean unchanged = existingBinding != null && BINDING.sameContent(existingBinding, binding);
+        if (context.featureLevel() < FeatureLevel.ACCESS_GUARDS) {
+            ErrorDetail refusal = grantByEarlierRules(context, request, binding, existingBinding, unchanged);
+            return refusal == null ? Decision.put(binding) : Decision.refuse(refusal);
+        }
+        if (existingBinding != null && request.getBinding().getId().isEmpty()) {
+            return repeat(existingBinding, binding);
+        }
+        ErrorDetail refusal = unchanged ? null : checkChange(context, request, binding, existingBinding);
+        return refusal == null ? Decision.put(binding) : Decision.refuse(refusal);
+    }
+
+    /** A request without an id names no record, so it must not undo what someone has changed in the one that it finds. */
+    private static Decision<Binding> repeat(Binding existingBinding, Binding binding) {
+        RecordMeta meta = existingBinding.getMeta();
+        return existingBinding.equals(BINDING.withMeta(binding, meta))
+                ? Decision.put(BINDING.withMeta(
+                        binding,
+                        meta.toBuilder()
+                                .putAllLabels(binding.getMeta().getLabelsMap())
+                                .putAllAnnotations(binding.getMeta().getAnnotationsMap())
+                                .build()))
+                : Decision.refuse(Errors.of(
+                        ErrorCode.ALREADY_EXISTS,
+                        "the same binding was granted before as " + binding.getId() + ", and has been changed since",
+                        "To replace it, specify that id. To keep both, specify another."));
+    }
+
+    private static @Nullable ErrorDetail checkChange(
+            CommandContext context, GrantAccessRequest request, Binding binding, @Nullable Binding existingBinding) {
+        StoreView view = context.view();
+        ErrorDetail refusal = Blocks.checkGrant(view, binding, existingBinding);
+        if (refusal == null && !request.getForce()) {
+            refusal = EmptyGrants.checkNotEmpty(context, binding);
+        }
+        boolean keepsSubject = existingBinding != null
+                && existingBinding.getPrincipal().equals(binding.getPrincipal())
+                && existingBinding.getGroup().equals(binding.getGroup());
+        if (refusal == null && !request.getAllowUnknownSubject() && !keepsSubject) {
+            refusal = Subjects.checkBinding(view, binding);
+        }
+        return refusal == null ? OpenServices.checkGrant(view, binding) : refusal;
+    }
+
+    private static @Nullable ErrorDetail grantByEarlierRules(
+            CommandContext context,
+            GrantAccessRequest request,
+            Binding binding,
+            @Nullable Binding replaced,
+            boolean unchanged) {
         ErrorDetail refusal = null;
         if (!request.getForce() && !unchanged) {
             refusal = context.featureLevel() < FeatureLevel.STRICT_ACCESS
                     ? null
                     : EmptyGrants.checkNotEmpty(context, binding);
-            if (refusal == null && existingBinding != null) {
-                refusal = Lockout.checkBindingChange(context, existingBinding, binding);
+            if (refusal == null && replaced != null) {
+                refusal = EarlierLockoutCheck.checkBindingChange(context, replaced, binding);
             }
         }
         if (refusal == null && binding.getBlocked()) {
@@ -93,12 +145,18 @@ public final class BindingHandlers {
         } else if (refusal == null) {
             Blocks.lift(context, binding);
         }
-        return refusal == null ? Decision.put(binding) : Decision.refuse(refusal);
+        return refusal;
     }
 
     private static Decision<Binding> revoke(
             CommandContext context, RevokeAccessRequest request, Binding existingBinding) {
-        ErrorDetail lockout = request.getForce() ? null : Lockout.checkBindingChange(context, existingBinding, null);
+        if (existingBinding.getBlocked() && context.options().getFileMode() != FileMode.FILE_MODE_UNSPECIFIED) {
+            return Decision.refuse(
+                    Blocks.stillBlocked(existingBinding.getPrincipal(), "a file cannot remove the block"));
+        }
+        ErrorDetail lockout = EarlierLockoutCheck.applies(context, request.getForce())
+                ? EarlierLockoutCheck.checkBindingChange(context, existingBinding, null)
+                : null;
         return lockout == null ? Decision.remove() : Decision.refuse(lockout);
     }
 }

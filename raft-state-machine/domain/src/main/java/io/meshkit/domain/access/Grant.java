@@ -36,6 +36,13 @@ record Grant(
                         || (RELEASE_RPCS.contains(rule.rpcName()) && verbs.contains("PutConfig")));
     }
 
+    /** Returns a grant to change the same records, if this one allows every way of reading them. */
+    Grant asWriter() {
+        return scope == Scope.SCOPE_READ && verbs.isEmpty()
+                ? new Grant(binding, Scope.SCOPE_ADMIN, verbs, narrowing, expiresAtMs)
+                : this;
+    }
+
     /** Converts the grant to the message in which the API reports a caller's permissions. */
     HeldRight toHeldRight() {
         HeldRight.Builder right =

@@ -104,6 +104,33 @@ public final class Grants implements Authority {
         return widestScope;
     }
 
+    /** Returns true if the credential is valid, and has {@code mesh.admin} everywhere and without expiry. */
+    boolean isPermanentAdministrator(long timeMs) {
+        return unrestrictedScope == Scope.SCOPE_ADMIN && checkCredential(timeMs) == null;
+    }
+
+    /** Returns true if no binding names the caller. */
+    public boolean isEmpty() {
+        return allGrants.isEmpty();
+    }
+
+    /** Returns true if the caller may read some records, and change none. */
+    public boolean isReadOnly(long timeMs) {
+        return allGrants.stream()
+                        .filter(grant -> timeMs < grant.expiresAtMs())
+                        .mapToInt(grant -> grant.scope().getNumber())
+                        .max()
+                        .orElse(0)
+                == Scope.SCOPE_READ_VALUE;
+    }
+
+    /** Returns the permissions that a reader would have if it could change what it may read. Only for simulations. */
+    public Grants asWriter() {
+        return invalidReason != null
+                ? this
+                : of(caller, allGrants.stream().map(Grant::asWriter).toList(), credentialExpiresAtMs);
+    }
+
     /** Returns an error if the credential is invalid or has expired, otherwise null. */
     public @Nullable ErrorDetail checkCredential(long timeMs) {
         if (invalidReason == null && timeMs < credentialExpiresAtMs) {

@@ -1,5 +1,6 @@
 package io.meshkit.domain.access;
 
+import static io.meshkit.domain.access.AccessEndKind.ACCESS_END;
 import static io.meshkit.domain.access.TokenKind.TOKEN;
 
 import io.meshkit.domain.kernel.CommandContext;
@@ -85,6 +86,7 @@ final class IssueTokenHandler extends RecordHandlerWrapper<IssueTokenRequest, Ac
         }
         return Decision.put(token.setId(request.getTokenId())
                 .setPrincipal(request.getPrincipal())
+                .setIssuedAfterEnd(ACCESS_END.revisionOf(context.view(), request.getPrincipal()))
                 .addAllGroups(new TreeSet<>(request.getGroupsList()))
                 .setExpiresAt(Times.timestamp(context.timeMs() + ttlMs))
                 .setBatchId(request.getBatchId())

@@ -43,9 +43,9 @@ public final class RoleHandlers {
     }
 
     private static Decision<Role> put(CommandContext context, PutRoleRequest request, @Nullable Role current) {
-        ErrorDetail lockout = current == null || request.getForce()
+        ErrorDetail lockout = current == null || !EarlierLockoutCheck.applies(context, request.getForce())
                 ? null
-                : Lockout.checkRoleChange(context, current, request.getRole());
+                : EarlierLockoutCheck.checkRoleChange(context, current, request.getRole());
         return lockout == null ? Decision.put(request.getRole()) : Decision.refuse(lockout);
     }
 

@@ -91,7 +91,9 @@ public final class TokenHandlers {
 
     private static Decision<AccessToken> revoke(
             CommandContext context, RevokeTokenRequest request, AccessToken storedToken) {
-        ErrorDetail lockout = request.getForce() ? null : Lockout.checkTokenRevocation(context, storedToken);
+        ErrorDetail lockout = EarlierLockoutCheck.applies(context, request.getForce())
+                ? EarlierLockoutCheck.checkTokenRevocation(context, storedToken)
+                : null;
         return lockout == null ? Decision.remove() : Decision.refuse(lockout);
     }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.domain.access;
 
+import static io.meshkit.domain.access.AccessEndKind.ACCESS_END;
+
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordRef;
@@ -16,6 +18,7 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.KeyReader;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessEnd;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.TokenUseRow;
@@ -79,6 +82,22 @@ public final class TokenKind extends AbstractRecordKind<AccessToken> {
     public static long lastUsedMs(StoreView view, String id) {
         byte[] row = view.get(Tables.META, useKey(id));
         return row == null ? 0 : Bytes.parse(TokenUseRow.parser(), row).getLastUsedAtMs();
+    }
+
+    /** Returns the time in Unix ms, or {@link Long#MAX_VALUE} for a token that does not expire. */
+    static long expiresAtMs(AccessToken token) {
+        return token.hasExpiresAt() ? Times.unixMs(token.getExpiresAt()) : Long.MAX_VALUE;
+    }
+
+    static List<AccessToken> ofPrincipal(StoreView view, String principal) {
+        return TOKEN.all(view).stream()
+                .filter(token -> token.getPrincipal().equals(principal))
+                .toList();
+    }
+
+    /** Returns true if the region that issued the token did not yet know of the last end of its principal's access. */
+    public static boolean precedesEndOfAccess(StoreView view, AccessToken token) {
+        return token.getIssuedAfterEnd() < ACCESS_END.revisionOf(view, token.getPrincipal());
     }
 
     /** Returns how long an expiring token is valid after it was issued or renewed. */
@@ -149,6 +168,18 @@ public final class TokenKind extends AbstractRecordKind<AccessToken> {
     @Override
     public boolean affectsAccess() {
         return true;
+    }
+
+    @Override
+    public void onAccessEnded(CommandContext context, AccessEnd end) {
+        for (AccessToken token : ofPrincipal(context.view(), end.getPrincipal())) {
+            // The tokens of an access file do not expire, and do not say which end they follow.
+            if (token.hasExpiresAt()
+                    ? precedesEndOfAccess(context.view(), token)
+                    : AccessEndKind.precedes(context, token.getMeta(), end)) {
+                context.remove(refOf(token), token);
+            }
+        }
     }
 
     @Override

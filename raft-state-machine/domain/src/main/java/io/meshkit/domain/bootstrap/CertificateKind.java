@@ -1,5 +1,9 @@
 package io.meshkit.domain.bootstrap;
 
+import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
+
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
@@ -7,7 +11,9 @@ import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.KeyWriter;
+import io.meshkit.v1.AccessEnd;
 import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.Revocation;
 import io.meshkit.v1.WorkloadCertificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +78,22 @@ public final class CertificateKind extends AbstractRecordKind<WorkloadCertificat
                     .toBytes());
         }
         return keys;
+    }
+
+    /** A copy from another region is revoked by that region, because it may be newer than the end. */
+    @Override
+    public void onAccessEnded(CommandContext context, AccessEnd end) {
+        for (WorkloadCertificate certificate : Certificates.validCertificates(context, end.getPrincipal())) {
+            RecordRef<Revocation> ref = REVOCATION.refForSerial(certificate.getSerial());
+            if (certificate.getIssuedByQuorum().isEmpty() && !REVOCATION.exists(context.view(), ref)) {
+                context.create(
+                        ref,
+                        Revocations.newRevocation(context, ref)
+                                .setSerial(certificate.getSerial())
+                                .setExpiresAt(certificate.getExpiresAt())
+                                .build());
+            }
+        }
     }
 
     @Override

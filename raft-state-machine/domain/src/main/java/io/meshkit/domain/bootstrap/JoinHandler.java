@@ -100,7 +100,7 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
                     ErrorCode.FORBIDDEN,
                     "spiffeId",
                     "the access of " + spiffeId.get() + " was ended",
-                    "An administrator must grant it a new binding first."));
+                    "An administrator must unblock it first, with: omnirelay mesh access unblock PRINCIPAL"));
         }
         // Combines the requested lifetime with the limits of the token and of the issuing policies.
         CertificateLifetime lifetime = new CertificateLifetime(

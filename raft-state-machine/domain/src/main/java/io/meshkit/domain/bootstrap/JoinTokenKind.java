@@ -12,6 +12,7 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessEnd;
 import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.RegistryRecord;
 import java.util.ArrayList;
@@ -85,6 +86,16 @@ public final class JoinTokenKind extends AbstractRecordKind<JoinToken> {
                 .text(token.getId())
                 .toBytes());
         return keys;
+    }
+
+    /** A token for a pattern stays, because other workloads use it too. */
+    @Override
+    public void onAccessEnded(CommandContext context, AccessEnd end) {
+        for (JoinToken token : all(context.view())) {
+            if (token.getSpiffeId().equals(end.getPrincipal()) && !token.hasRevokedAt()) {
+                context.change(refOf(token), token, JoinTokenHandlers.markRevoked(context, token));
+            }
+        }
     }
 
     @Override

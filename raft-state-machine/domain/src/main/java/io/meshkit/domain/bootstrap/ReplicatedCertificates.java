@@ -80,7 +80,7 @@ public final class ReplicatedCertificates {
     }
 
     /** Returns when the workload received its first certificate, of which this one may be a renewal. */
-    static Timestamp joinedAt(WorkloadCertificate certificate) {
+    public static Timestamp joinedAt(WorkloadCertificate certificate) {
         return certificate.hasJoinedAt() ? certificate.getJoinedAt() : certificate.getIssuedAt();
     }
 

@@ -1,6 +1,7 @@
 package io.meshkit.domain.catalog;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.access.AccessEndKind;
 import io.meshkit.domain.access.BindingKind;
 import io.meshkit.domain.access.RoleKind;
 import io.meshkit.domain.access.TokenKind;
@@ -52,6 +53,7 @@ public final class RecordKinds {
             CertificateKind.CERTIFICATE,
             RevocationKind.REVOCATION,
             IssuingPolicyKind.ISSUING_POLICY,
+            AccessEndKind.ACCESS_END,
             MemberKind.MEMBER,
             ActionPolicyKind.ACTION_POLICY,
             ApprovalKind.APPROVAL,

@@ -124,4 +124,9 @@ public final class ClusterKind extends AbstractRecordKind<Cluster> {
     public static boolean isOutOfService(ClusterState state) {
         return state == ClusterState.CLUSTER_STATE_DRAINING || state == ClusterState.CLUSTER_STATE_MAINTENANCE;
     }
+
+    @Override
+    public List<String> outputOnlyFields() {
+        return List.of("change_kind", "failover_epoch", "failed_over_at");
+    }
 }

@@ -54,6 +54,9 @@ public final class Authorization {
         // Rejects a write to replicated records if this region does not accept writes.
         ErrorDetail regionError = context.region().checkMayServe(operation);
         rejection = regionError == null ? fencingError : regionError;
+        if (rejection == null && reply instanceof Reply.Accepted) {
+            rejection = context.checkGuards();
+        }
         // If the handler's reply is FORBIDDEN, keep it: the caller must not learn of a region or fencing error either.
         return rejection == null || isForbidden(errorOf(reply)) ? reply : new Reply.Rejected(rejection);
     }
@@ -71,7 +74,10 @@ public final class Authorization {
         ErrorDetail error = errorOf(runHandler(trialContext, handler, (Q) mutation));
         ErrorDetail permissionError = Optional.ofNullable(trialContext.checks().firstDenial())
                 .orElse(isForbidden(error) ? error : trialContext.firstForbiddenChange());
-        return new Trial(error == null ? trialContext.firstForbiddenChange() : error, permissionError);
+        if (error == null) {
+            error = permissionError == null ? trialContext.checkGuards() : trialContext.firstForbiddenChange();
+        }
+        return new Trial(error, permissionError);
     }
 
     /** Returns an error unless the caller may refer to the other records that the operation names. */

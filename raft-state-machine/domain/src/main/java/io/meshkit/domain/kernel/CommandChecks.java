@@ -3,8 +3,14 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.Message;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.RecordVersion;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +29,7 @@ final class CommandChecks {
     private final StateCounters counters;
     private final RegionContext region;
     private final TreeSet<String> matchedPolicies = new TreeSet<>();
+    private final TreeMap<byte[], RecordVersion> bases = new TreeMap<>(Arrays::compareUnsigned);
 
     /** The command, or the current operation of a transaction or batch. */
     private Message operation;
@@ -104,22 +111,45 @@ final class CommandChecks {
         if (!checksSuspended) {
             authorize(ref, before);
             authorize(ref, after);
-            collectPolicies(ref, before);
-            collectPolicies(ref, after);
+            if (policies != Policies.NONE) {
+                collectPolicies(ref, before, after);
+            }
         }
+    }
+
+    /**
+     * Notes the version from which the command's change of a record starts.
+     *
+     * @param record null if it does not exist
+     */
+    <T extends Message> void addBase(RecordRef<T> ref, @Nullable T record) {
+        if (policies != Policies.NONE && counters.featureLevel >= FeatureLevel.POLICY_EFFECTS) {
+            bases.putIfAbsent(ref.key(), ref.versionOf(record));
+        }
+    }
+
+    List<RecordVersion> bases() {
+        return List.copyOf(bases.values());
     }
 
     /** Runs code whose changes are not checked. */
     void runUnchecked(Runnable changes) {
+        boolean wereSuspended = checksSuspended;
         checksSuspended = true;
         changes.run();
-        checksSuspended = false;
+        checksSuspended = wereSuspended;
     }
 
     /** Adds the policies that apply to this RPC on the subject. */
     void collectPolicies(String rpcName, Policies.Subject subject) {
-        if (policies != Policies.NONE) {
-            policies.collectMatching(rpcName, Requests.rpcName(command), subject, matchedPolicies);
+        collectPolicies(rpcName, subject, null, null);
+    }
+
+    private void collectPolicies(
+            String rpcName, Policies.Subject subject, @Nullable Message before, @Nullable Message after) {
+        policies.collectMatching(rpcName, Requests.rpcName(command), subject, matchedPolicies);
+        if (counters.featureLevel >= FeatureLevel.POLICY_EFFECTS) {
+            policies.collectByEffect(rpcName, before, after, subject, matchedPolicies);
         }
     }
 
@@ -152,15 +182,16 @@ final class CommandChecks {
         }
     }
 
-    private <T extends Message> void collectPolicies(RecordRef<T> ref, @Nullable T record) {
-        if (record != null && policies != Policies.NONE) {
-            RecordKind<T> kind = ref.kind();
-            collectPolicies(
-                    Requests.rpcName(operation),
-                    new Policies.Subject(
-                            kind.namespace(ref.name()),
-                            kind.cluster(record),
-                            kind.hasDocumentName() ? ref.name() : ""));
+    private <T extends Message> void collectPolicies(RecordRef<T> ref, @Nullable T before, @Nullable T after) {
+        RecordKind<T> kind = ref.kind();
+        for (T record : Stream.of(before, after).filter(Objects::nonNull).toList()) {
+            Policies.Subject subject = new Policies.Subject(
+                    kind.namespace(ref.name()), kind.cluster(record), kind.hasDocumentName() ? ref.name() : "");
+            collectPolicies(Requests.rpcName(operation), subject, before, after);
+        }
+        // Handlers also remove expired records in passing, which is no part of what an approver sees.
+        if (before != null && after != null) {
+            addBase(ref, before);
         }
     }
 }

@@ -24,6 +24,7 @@ import io.meshkit.v1.PurgedEntry;
 import io.meshkit.v1.QuorumKeyRow;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.RecordVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * require a reason, a ticket or an approval for an RPC. Not thread-safe.
  */
 public final class CommandContext {
+    private final StoreView viewBeforeChanges;
     private final Overlay overlay;
     private final StateCounters counters;
     private final RegionContext region;
@@ -73,6 +75,7 @@ public final class CommandContext {
             MutationOptions options,
             long term,
             Budget budget) {
+        this.viewBeforeChanges = view;
         this.overlay = new Overlay(view);
         this.budget = budget;
         this.meteredView = budget.meter(overlay);
@@ -92,6 +95,32 @@ public final class CommandContext {
     /** Returns the state with this command's staged changes. Reads are charged to the command's {@link Budget}. */
     public StoreView view() {
         return meteredView;
+    }
+
+    /** Returns the state without this command's changes. */
+    public StoreView viewBeforeChanges() {
+        return budget.meter(viewBeforeChanges);
+    }
+
+    /** Returns true if the command has changed a record that decides permissions or policies. */
+    public boolean changesAccess() {
+        return counters.accessRevision == nextRevision || counters.policyRevision == nextRevision;
+    }
+
+    /** Returns the error of a {@link Guard} that refuses the staged changes, or null. */
+    @Nullable
+    ErrorDetail checkGuards() {
+        return environment.guard().check(this);
+    }
+
+    /** Makes an approval of the command depend on a record that the request for approval does not change yet. */
+    public <T extends Message> void addBase(RecordRef<T> ref) {
+        checks.addBase(ref, ref.kind().get(view(), ref));
+    }
+
+    /** Returns the versions of the records from which the command's changes start, if any policy exists. */
+    public List<RecordVersion> bases() {
+        return checks.bases();
     }
 
     public DomainLimits limits() {
@@ -550,5 +579,9 @@ public final class CommandContext {
 
     /** What the kernel needs from the layers above it for every command. It must be the same on all replicas. */
     public record Environment(
-            DomainLimits limits, DocumentRules rules, KindCatalog kinds, StorageAccounts.Source accounts) {}
+            DomainLimits limits,
+            DocumentRules rules,
+            KindCatalog kinds,
+            StorageAccounts.Source accounts,
+            Guard guard) {}
 }

@@ -139,7 +139,7 @@ final class CommandEvaluator {
                     context.encodedChanges().forEach(encoded -> changes.accept(encoded.change()));
                     MutationResult.Builder result = Outcomes.result(options, accepted)
                             .setDryRun(true)
-                            .setChanged(context.hasChanges())
+                            .setChanged(context.createsRevision())
                             // Report the current revision, because the one that the command would get is never created.
                             .setRevision(counters.revision)
                             .addAllRequirements(context.requirements());
@@ -244,7 +244,7 @@ final class CommandEvaluator {
         // Replicate the outcome too, so that any region can respond to a retry of this request.
         if (origin != null && !request.caller().isSystem()) {
             origin = origin.toBuilder()
-                    .setRetry(Dedupe.encodeForReplication(request, storedOutcome))
+                    .setRetry(Dedupe.encodeForReplication(request, storedOutcome, counters.featureLevel))
                     .build();
         }
         Message operation = request.operation();
@@ -290,7 +290,7 @@ final class CommandEvaluator {
         error = trialContext
                 .checks()
                 .policies()
-                .requestApproval(trialContext.checks().matchedPolicies(), context);
+                .requestApproval(trialContext.checks().matchedPolicies(), trialContext.bases(), context);
         if (error != null) {
             return reject(request, error);
         }

@@ -3,6 +3,7 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.outcomes.OutcomeAccount;
 import io.meshkit.domain.outcomes.StoredRejections;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * starting from the beginning would scan all tombstones since the last compaction.
  */
 public final class Dedupe {
+    private static final List<String> PRECONDITION_CODES =
+            List.of(ErrorCode.REVISION_MISMATCH.name(), ErrorCode.ALREADY_EXISTS.name(), ErrorCode.NOT_FOUND.name());
+
     private Dedupe() {}
 
     /**
@@ -92,13 +96,39 @@ public final class Dedupe {
      *
      * @param origin null unless the command changed records that other regions replicate
      */
-    static DedupeRow.Builder newRow(
+    private static DedupeRow.Builder newRow(
             ByteString payloadHash, StoredOutcome storedOutcome, @Nullable ChangeOrigin origin) {
         DedupeRow.Builder row = DedupeRow.newBuilder()
                 .setPayloadHash(payloadHash)
                 .setOutcome(storedOutcome.outcome())
                 .setRecordRevision(storedOutcome.recordRevision());
         return origin == null ? row : row.setPosition(origin.getAfter());
+    }
+
+    /** Builds the row of a command's outcome, with the hashes by which a retry is recognized. */
+    static DedupeRow.Builder newRow(
+            DecodedCommand<?> request, StoredOutcome storedOutcome, @Nullable ChangeOrigin origin, int featureLevel) {
+        DedupeRow.Builder row = newRow(request.payloadHash(), storedOutcome, origin);
+        return featureLevel < FeatureLevel.RETRY_PRECONDITIONS
+                ? row
+                : row.setUnconditionalHash(request.unconditionalHash());
+    }
+
+    /** Returns true if the request differs from that of the row only in its preconditions. */
+    static boolean hasOtherPreconditions(DedupeRow row, DecodedCommand<?> request) {
+        ByteString earlier = row.getUnconditionalHash().isEmpty() ? row.getPayloadHash() : row.getUnconditionalHash();
+        return earlier.equals(request.payloadHash()) || earlier.equals(request.unconditionalHash());
+    }
+
+    /** Removes the row if its request has failed on a precondition, so that the caller can read again and retry. */
+    static boolean removeIfPreconditionFailed(Overlay overlay, byte[] key, DedupeRow row) {
+        if (row.getUnconditionalHash().isEmpty()
+                || !PRECONDITION_CODES.contains(row.getOutcome().getRejection().getCode())) {
+            return false;
+        }
+        overlay.delete(Tables.DEDUPE, key);
+        overlay.delete(Tables.DEDUPE_EXPIRY, RowKeys.dedupeExpiry(row.getExpiresAtMs(), key));
+        return true;
     }
 
     /** Stores the outcome of a mutation replicated from another region, replacing any other under the key. */
@@ -113,7 +143,12 @@ public final class Dedupe {
         StoredOutcome storedOutcome = new StoredOutcome(
                 remoteRow.getOutcome().toBuilder().setRevision(revision).build(),
                 remoteRow.getRecordRevision() == 0 ? 0 : revision);
-        put(overlay, key, newRow(remoteRow.getPayloadHash(), storedOutcome, origin), expiresAtMs);
+        put(
+                overlay,
+                key,
+                newRow(remoteRow.getPayloadHash(), storedOutcome, origin)
+                        .setUnconditionalHash(remoteRow.getUnconditionalHash()),
+                expiresAtMs);
     }
 
     static void put(Overlay overlay, byte[] key, DedupeRow.Builder row, long expiresAtMs) {
@@ -183,12 +218,12 @@ public final class Dedupe {
      * Returns the encoded row with which other regions deduplicate a retry. The records in a large response are
      * omitted.
      */
-    static ByteString encodeForReplication(DecodedCommand<?> request, StoredOutcome storedOutcome) {
+    static ByteString encodeForReplication(DecodedCommand<?> request, StoredOutcome storedOutcome, int featureLevel) {
         StoredOutcome replicatedOutcome =
                 storedOutcome.outcome().getResponse().size() > DomainLimits.REPLICATED_RESPONSE_BYTES_MAX
                         ? StoredOutcome.complete(Outcomes.withResultOnly(request.handler(), storedOutcome.outcome()))
                         : storedOutcome;
-        return newRow(request.payloadHash(), replicatedOutcome, null).build().toByteString();
+        return newRow(request, replicatedOutcome, null, featureLevel).build().toByteString();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.meshkit.domain.kernel;
 
-import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.budget.EntryBudget;
@@ -109,8 +108,7 @@ public final class EntryApplier {
         if (request.operation() instanceof ReplicateRequest) {
             return applyReplicated(request, options, key);
         }
-        ByteString payloadHash = request.payloadHash();
-        CommandOutcome earlierAttempt = earlierOutcome(request, key, payloadHash, budget);
+        CommandOutcome earlierAttempt = earlierOutcome(request, key, budget);
         if (earlierAttempt != null) {
             return earlierAttempt;
         }
@@ -119,7 +117,7 @@ public final class EntryApplier {
         if (evaluation.storedOutcome() == null) {
             return evaluation.outcome();
         }
-        DedupeRow.Builder row = Dedupe.newRow(payloadHash, evaluation.storedOutcome(), evaluation.origin());
+        DedupeRow.Builder row = Dedupe.newRow(request, evaluation.storedOutcome(), evaluation.origin(), featureLevel());
         if (budgetEnabled) {
             Dedupe.putCharged(
                     overlay,
@@ -157,8 +155,7 @@ public final class EntryApplier {
         }
         byte[] key = RowKeys.dedupe(request.caller().principal(), options.getRequestId());
         try {
-            return earlierOutcome(
-                    request, key, request.payloadHash(), Budget.forOperation(request.operation(), mayBeCostly));
+            return earlierOutcome(request, key, Budget.forOperation(request.operation(), mayBeCostly));
         } catch (Budget.PostponedException e) {
             return Outcomes.postponed(counters().revision);
         }
@@ -168,14 +165,19 @@ public final class EntryApplier {
      * Returns the stored outcome or null. If the outcome may contain records that the caller must not read, the handler
      * runs again to determine what to redact, and its changes are discarded.
      */
-    private @Nullable CommandOutcome earlierOutcome(
-            DecodedCommand<?> request, byte[] key, ByteString payloadHash, Budget budget) {
+    private @Nullable CommandOutcome earlierOutcome(DecodedCommand<?> request, byte[] key, Budget budget) {
         DedupeRow earlierAttempt = Dedupe.find(overlay, key, counters().timeMs);
         if (earlierAttempt == null) {
             return null;
         }
         MutationOptions options = Requests.options(request.operation());
-        if (!earlierAttempt.getPayloadHash().equals(payloadHash)) {
+        boolean isIdentical = earlierAttempt.getPayloadHash().equals(request.payloadHash());
+        if (!isIdentical && Dedupe.removeIfPreconditionFailed(overlay, key, earlierAttempt)) {
+            return null;
+        }
+        if (!isIdentical
+                && (featureLevel() < FeatureLevel.RETRY_PRECONDITIONS
+                        || !Dedupe.hasOtherPreconditions(earlierAttempt, request))) {
             return evaluator.rejected(Errors.ofField(
                     ErrorCode.INVALID_REQUEST,
                     "options.requestId",
@@ -214,6 +216,11 @@ public final class EntryApplier {
     /** Evaluates the command outside the log, and lets later ones see its changes. This applier's batch must not be written. */
     public CommandOutcome simulate(DecodedCommand<?> request) {
         return evaluator.simulate(request, Budget.forOperation(request.operation(), true));
+    }
+
+    /** Returns the state after the commands so far. Only a simulation may write to it. */
+    public Overlay simulatedState() {
+        return overlay;
     }
 
     /** Returns about how many bytes of old and new records the commands so far have changed. */

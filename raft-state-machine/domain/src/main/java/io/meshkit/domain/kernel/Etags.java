@@ -29,6 +29,18 @@ public final class Etags {
         return !options.getIfMatch().isEmpty() || options.getExpectedVersion() > 0;
     }
 
+    static boolean hasPrecondition(MutationOptions options) {
+        return requiresExistingRecord(options) || !options.getIfNoneMatch().isEmpty();
+    }
+
+    public static MutationOptions withoutPreconditions(MutationOptions options) {
+        return options.toBuilder()
+                .clearIfMatch()
+                .clearIfNoneMatch()
+                .clearExpectedVersion()
+                .build();
+    }
+
     /** Returns an error if the record fails the preconditions in the options, otherwise null. */
     public static @Nullable ErrorDetail mismatchError(RecordRef<?> ref, RecordMeta meta, MutationOptions options) {
         String ifMatch = options.getIfMatch();

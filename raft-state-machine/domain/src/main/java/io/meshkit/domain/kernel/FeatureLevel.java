@@ -151,6 +151,18 @@ public final class FeatureLevel {
     public static final int CONFIG_RELEASES = 7;
 
     /**
+     * Ending access is one mutation, and only revoking a block lifts it. Subjects must be able to match somebody, and
+     * the lockout check counts only the administrators who can authenticate.
+     */
+    public static final int ACCESS_GUARDS = 8;
+
+    /** A policy covers the effects of its RPCs, and an approval lapses when one of its records changes. */
+    public static final int POLICY_EFFECTS = 8;
+
+    /** A retry may have other preconditions than the first attempt. */
+    public static final int RETRY_PRECONDITIONS = 8;
+
+    /**
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.
      */

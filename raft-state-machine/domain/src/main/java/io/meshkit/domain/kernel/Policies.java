@@ -1,9 +1,11 @@
 package io.meshkit.domain.kernel;
 
+import com.google.protobuf.Message;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PolicyRequirement;
+import io.meshkit.v1.RecordVersion;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,14 @@ public interface Policies {
                 String rpcName, String commandRpcName, Subject subject, SortedSet<String> policyIds) {}
 
         @Override
+        public void collectByEffect(
+                String rpcName,
+                @Nullable Message before,
+                @Nullable Message after,
+                Subject subject,
+                SortedSet<String> policyIds) {}
+
+        @Override
         public List<PolicyRequirement> requirements(SortedSet<String> policyIds, CommandContext context) {
             return List.of();
         }
@@ -31,7 +41,8 @@ public interface Policies {
         public void consumeApproval(SortedSet<String> policyIds, CommandContext context) {}
 
         @Override
-        public @Nullable ErrorDetail requestApproval(SortedSet<String> policyIds, CommandContext context) {
+        public @Nullable ErrorDetail requestApproval(
+                SortedSet<String> policyIds, List<RecordVersion> bases, CommandContext context) {
             return null;
         }
     };
@@ -47,6 +58,18 @@ public interface Policies {
      */
     void collectMatching(String rpcName, String commandRpcName, Subject subject, SortedSet<String> policyIds);
 
+    /**
+     * Adds the ids of the policies that name other RPCs, whose effect the change has.
+     *
+     * @param before the record before the change; null for a creation, or if the change concerns no single record
+     */
+    void collectByEffect(
+            String rpcName,
+            @Nullable Message before,
+            @Nullable Message after,
+            Subject subject,
+            SortedSet<String> policyIds);
+
     /** Returns what these policies require of the command, and whether each requirement is met. */
     List<PolicyRequirement> requirements(SortedSet<String> policyIds, CommandContext context);
 
@@ -56,11 +79,12 @@ public interface Policies {
     /**
      * Stages a pending approval request for the context's mutation.
      *
+     * @param bases the versions of the records from which the mutation starts
      * @param context a context with nothing staged, not even the command's own changes
      * @return an error if the approval cannot be requested, otherwise null
      */
     @Nullable
-    ErrorDetail requestApproval(SortedSet<String> policyIds, CommandContext context);
+    ErrorDetail requestApproval(SortedSet<String> policyIds, List<RecordVersion> bases, CommandContext context);
 
     /** Resolves the action policies of a caller, which may require a reason, a ticket or an approval. */
     @FunctionalInterface

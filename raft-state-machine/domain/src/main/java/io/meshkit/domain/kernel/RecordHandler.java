@@ -163,6 +163,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
         if (permissionError != null) {
             return new Step.Refused(permissionError);
         }
+        context.checks().addBase(ref, current);
         if (current == null && (!mayCreate || Etags.requiresExistingRecord(options))) {
             return new Step.Refused(Errors.notFound(kind.name(), ref.name()));
         }

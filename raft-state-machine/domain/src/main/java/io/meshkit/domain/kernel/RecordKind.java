@@ -12,6 +12,7 @@ import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessEnd;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordMeta;
@@ -107,6 +108,14 @@ public interface RecordKind<T extends Message> {
 
     /** Called when a record is created, changed or removed, to update the additional rows that depend on it. */
     default void onChange(CommandContext context, RecordRef<T> ref, @Nullable T before, @Nullable T after) {}
+
+    /** Called in each region when a principal's access ends, to revoke what the principal has of this kind. */
+    default void onAccessEnded(CommandContext context, AccessEnd end) {}
+
+    /** Returns the names of the fields, apart from {@code meta}, that only the registry writes. */
+    default List<String> outputOnlyFields() {
+        return List.of();
+    }
 
     /** Called when compaction has removed these journal entries, oldest first, to update the kind's history rows. */
     default void onJournalCompacted(Overlay overlay, List<AuditEntry> removedEntries, int featureLevel) {}

@@ -192,4 +192,9 @@ public final class PeerKind extends AbstractRecordKind<Peer> {
                 "the registry has " + count + (count == 1 ? " peer" : " peers") + ", and its limit is " + max,
                 "Deregister peers that are no longer needed, or raise limits.peers-max on every node.");
     }
+
+    @Override
+    public List<String> outputOnlyFields() {
+        return List.of("status", "lease", "hands_over", "down", "drain", "admin_state_since");
+    }
 }

@@ -2,18 +2,21 @@ package io.meshkit.domain.policies;
 
 import static io.meshkit.domain.policies.ActionPolicyKind.ACTION_POLICY;
 
+import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Policies;
+import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PolicyRequirement;
+import io.meshkit.v1.RecordVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +35,9 @@ public final class ActionPolicies implements Policies {
     private ActionPolicies() {}
 
     static Policies read(StoreView view) {
-        ActionPolicies policies = readAll(view);
-        return policies.byId.isEmpty() ? NONE : policies;
-    }
-
-    static ActionPolicies readAll(StoreView view) {
         ActionPolicies policies = new ActionPolicies();
         ACTION_POLICY.forEach(view, policy -> policies.byId.put(policy.getId(), policy));
-        return policies;
+        return policies.byId.isEmpty() ? NONE : policies;
     }
 
     /** Returns true if the policy requires an approval for the RPC on the cluster's record. */
@@ -101,6 +99,30 @@ public final class ActionPolicies implements Policies {
     }
 
     @Override
+    public void collectByEffect(
+            String rpcName, @Nullable Message before, @Nullable Message after, Subject subject, SortedSet<String> ids) {
+        Effects.of(rpcName, before, after).forEach(effect -> collectMatching(effect, effect, subject, ids));
+    }
+
+    /** Returns true if the policy names the RPC, or one whose effect that RPC always has. */
+    static boolean covers(ActionPolicy policy, String rpcName, StoreView view) {
+        return matchesRpc(policy, rpcName)
+                || (FeatureLevel.of(StateRows.read(view)) >= FeatureLevel.POLICY_EFFECTS
+                        && Effects.of(rpcName).stream().anyMatch(effect -> matchesRpc(policy, effect)));
+    }
+
+    /**
+     * Returns the policies that cover the RPC.
+     *
+     * @param subject the record, or null for any
+     */
+    static List<ActionPolicy> covering(StoreView view, String rpcName, @Nullable Subject subject) {
+        return ACTION_POLICY.all(view).stream()
+                .filter(policy -> (subject == null || matchesRecord(policy, subject)) && covers(policy, rpcName, view))
+                .toList();
+    }
+
+    @Override
     public List<PolicyRequirement> requirements(SortedSet<String> ids, CommandContext context) {
         List<PolicyRequirement> requirements = new ArrayList<>();
         MutationOptions options = context.options();
@@ -130,7 +152,7 @@ public final class ActionPolicies implements Policies {
     }
 
     /** Returns everything that the policy requires, marked as not yet met. */
-    private static List<PolicyRequirement> requirementsOf(ActionPolicy policy) {
+    static List<PolicyRequirement> requirementsOf(ActionPolicy policy) {
         List<PolicyRequirement> required = new ArrayList<>();
         PolicyRequirement.Builder builder = PolicyRequirement.newBuilder().setPolicy(policy.getId());
         if (policy.getRequireReason()) {
@@ -152,21 +174,6 @@ public final class ActionPolicies implements Policies {
         return required;
     }
 
-    /** Returns what the policies require of an RPC on any record. */
-    List<PolicyRequirement> requirementsForRpc(String rpcName) {
-        return byId.values().stream()
-                .filter(policy -> matchesRpc(policy, rpcName))
-                .flatMap(policy -> requirementsOf(policy).stream())
-                .toList();
-    }
-
-    /** Returns what the policies require of an RPC on one record. */
-    List<PolicyRequirement> requirementsForRecord(String rpcName, Subject subject) {
-        TreeSet<String> ids = new TreeSet<>();
-        collectMatching(rpcName, rpcName, subject, ids);
-        return ids.stream().flatMap(id -> requirementsOf(policy(id)).stream()).toList();
-    }
-
     @Override
     public void consumeApproval(SortedSet<String> ids, CommandContext context) {
         if (ids.stream().anyMatch(id -> policy(id).getRequiredApprovals() > 0)) {
@@ -175,12 +182,14 @@ public final class ActionPolicies implements Policies {
     }
 
     @Override
-    public @Nullable ErrorDetail requestApproval(SortedSet<String> ids, CommandContext context) {
+    public @Nullable ErrorDetail requestApproval(
+            SortedSet<String> ids, List<RecordVersion> bases, CommandContext context) {
         return Approvals.request(
                 ids.stream()
                         .map(this::policy)
                         .filter(policy -> policy.getRequiredApprovals() > 0)
                         .toList(),
+                bases,
                 context);
     }
 

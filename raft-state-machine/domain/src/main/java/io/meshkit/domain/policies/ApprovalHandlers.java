@@ -140,8 +140,12 @@ public final class ApprovalHandlers {
                             + Instant.ofEpochMilli(Times.unixMs(approval.getExpiresAt())),
                     "Have " + approval.getRequester() + " request a new approval.");
         }
-        if (error != null) {
-            return error;
+        // Only a caller who could make the mutation learns that its record has changed.
+        ErrorDetail lapse = Authorization.isForbidden(error)
+                ? null
+                : Approvals.checkNotLapsed(context.view(), context.kinds(), approval);
+        if (lapse != null || error != null) {
+            return lapse == null ? error : lapse;
         }
         if (approval.getApprovedByList().stream()
                 .anyMatch(vote -> vote.getPrincipal().equals(approver))) {
@@ -160,6 +164,12 @@ public final class ApprovalHandlers {
                 .setReason(context.options().getReason());
         if (context.featureLevel() >= FeatureLevel.STRICT_ACCESS) {
             vote.addAllGroups(AccessResolver.groups(context.view(), context.caller()));
+        }
+        ErrorDetail uncounted = context.featureLevel() < FeatureLevel.ACCESS_GUARDS
+                ? null
+                : Approvals.checkCounts(context.view(), approval, vote.build());
+        if (uncounted != null) {
+            return uncounted;
         }
         Approval updatedApproval = approval.toBuilder().addApprovedBy(vote).build();
         // The caller was authorized for the mutation, so skip the permission check on the approval record.

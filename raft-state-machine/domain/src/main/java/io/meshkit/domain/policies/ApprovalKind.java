@@ -12,7 +12,9 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessEnd;
 import io.meshkit.v1.Approval;
+import io.meshkit.v1.ApprovalVote;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.RegistryRecord;
 import java.nio.charset.StandardCharsets;
@@ -87,6 +89,26 @@ public final class ApprovalKind extends AbstractRecordKind<Approval> {
             CommandContext context, RecordRef<Approval> ref, @Nullable Approval before, @Nullable Approval after) {
         if (after == null) {
             context.deleteMeta(mutationKey(ref.name()));
+        }
+    }
+
+    @Override
+    public void onAccessEnded(CommandContext context, AccessEnd end) {
+        for (Approval approval : all(context.view())) {
+            List<ApprovalVote> votes = approval.getApprovedByList().stream()
+                    .filter(vote -> !vote.getPrincipal().equals(end.getPrincipal()))
+                    .toList();
+            if (approval.getRequester().equals(end.getPrincipal())) {
+                context.remove(refOf(approval), approval);
+            } else if (votes.size() < approval.getApprovedByCount()) {
+                context.change(
+                        refOf(approval),
+                        approval,
+                        approval.toBuilder()
+                                .clearApprovedBy()
+                                .addAllApprovedBy(votes)
+                                .build());
+            }
         }
     }
 

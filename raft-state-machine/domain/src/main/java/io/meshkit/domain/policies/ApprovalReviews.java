@@ -8,6 +8,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.kernel.Authorization;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.RecordKind;
@@ -30,6 +31,7 @@ import io.meshkit.v1.ApproveMutationRequest;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.RecordChange;
@@ -212,12 +214,11 @@ public final class ApprovalReviews {
             }
             review.setProblem(outcome.getRejection());
             // If only a precondition has failed, the changes still show what the request was for.
-            MutationOptions unconditional = options.toBuilder()
-                    .clearIfMatch()
-                    .clearIfNoneMatch()
-                    .clearExpectedVersion()
-                    .build();
-            var unused = dryRun(Requests.withOptions(mutation, unconditional), changes::add);
+            var unused = dryRun(Requests.withOptions(mutation, Etags.withoutPreconditions(options)), changes::add);
+        }
+        ErrorDetail lapse = Approvals.checkNotLapsed(view, kinds, approval);
+        if (lapse != null) {
+            review.setProblem(lapse);
         }
         // The dry runs cost as much if the changes are not sent, so they always count.
         long bytes = bytesOf(changes);

@@ -3,14 +3,19 @@ package io.meshkit.domain.policies;
 import static io.meshkit.domain.policies.ActionPolicyKind.ACTION_POLICY;
 import static io.meshkit.domain.policies.ApprovalKind.APPROVAL;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.Mutation;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.query.Filters;
 import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.DomainLimits;
@@ -22,9 +27,12 @@ import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApprovalVote;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.RecordVersion;
 import io.meshkit.v1.ReleaseConfigRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,19 +45,22 @@ final class Approvals {
 
     /** Returns how many more votes the approval needs to satisfy the policies that required it. */
     static int missingVotes(StoreView view, Approval approval) {
-        int missing = 0;
-        for (String id : approval.getPoliciesList()) {
-            ActionPolicy policy = ACTION_POLICY.get(view, ACTION_POLICY.ref(id));
-            if (policy != null) {
-                missing = Math.max(missing, policy.getRequiredApprovals() - countVotes(policy, approval));
-            }
-        }
-        return missing;
+        return policiesOf(view, approval).stream()
+                .mapToInt(policy -> policy.getRequiredApprovals() - countVotes(policy, approval))
+                .reduce(0, Math::max);
+    }
+
+    /** Returns the policies that have required the approval, and still exist. */
+    private static List<ActionPolicy> policiesOf(StoreView view, Approval approval) {
+        return approval.getPoliciesList().stream()
+                .map(id -> ACTION_POLICY.get(view, ACTION_POLICY.ref(id)))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private static int countVotes(ActionPolicy policy, Approval approval) {
         return (int) approval.getApprovedByList().stream()
-                .filter(vote -> isEligibleVote(policy, vote))
+                .filter(vote -> isApprover(policy, vote.getPrincipal(), vote.getGroupsList()))
                 .count();
     }
 
@@ -76,8 +87,14 @@ final class Approvals {
         if (isExpired(approval, context)) {
             return "approval " + id + " has expired";
         }
-        if (!approval.getMutationSha256()
-                .equals(UnsafeByteOperations.unsafeWrap(context.mutation().sha256()))) {
+        // A repeated command reads the record again, and so differs in its precondition once the approval has lapsed.
+        boolean isSameMutation = approval.getMutationSha256()
+                .equals(UnsafeByteOperations.unsafeWrap(context.mutation().sha256()));
+        String lapse = findLapse(context, approval, isSameMutation);
+        if (!lapse.isEmpty()) {
+            return lapse;
+        }
+        if (!isSameMutation) {
             return "approval " + id + " is for another mutation: the request and its options must be identical";
         }
         int requiredVotes = policy.getRequiredApprovals();
@@ -90,11 +107,64 @@ final class Approvals {
         return context.authority().canRead(APPROVAL.ref(id), approval, context.timeMs());
     }
 
-    private static boolean isEligibleVote(ActionPolicy policy, ApprovalVote vote) {
+    static boolean isApprover(ActionPolicy policy, String principal, List<String> groups) {
         List<String> approvers = policy.getApproversList();
         return approvers.isEmpty()
-                || approvers.contains(vote.getPrincipal())
-                || vote.getGroupsList().stream().anyMatch(approvers::contains);
+                || approvers.contains(principal)
+                || groups.stream().anyMatch(approvers::contains);
+    }
+
+    /** Returns an error if the vote would count for none of the policies that have required the approval. */
+    static @Nullable ErrorDetail checkCounts(StoreView view, Approval approval, ApprovalVote vote) {
+        List<ActionPolicy> policies = policiesOf(view, approval);
+        return policies.isEmpty()
+                        || policies.stream()
+                                .anyMatch(policy -> isApprover(policy, vote.getPrincipal(), vote.getGroupsList()))
+                ? null
+                : Errors.precondition(
+                        "the approval of " + vote.getPrincipal() + " would not count, because policy "
+                                + policies.getFirst().getId() + " requires " + describeRequirement(policies.getFirst()),
+                        "Have one of these approve it.");
+    }
+
+    /** Returns an error if one of the records has changed since the approval was requested, otherwise null. */
+    static @Nullable ErrorDetail checkNotLapsed(StoreView view, KindCatalog kinds, Approval approval) {
+        return approval.getBasesList().stream()
+                .filter(base -> !base.equals(versionIn(view, kinds.ofName(base.getKind()), base.getName())))
+                .findFirst()
+                .map(base -> Errors.precondition(
+                        describeLapse(approval, base),
+                        "Have " + approval.getRequester()
+                                + " check the change against the current record, and request a new approval."))
+                .orElse(null);
+    }
+
+    private static <T extends Message> RecordVersion versionIn(StoreView view, RecordKind<T> kind, String name) {
+        RecordRef<T> ref = kind.ref(name);
+        byte[] row = view.get(Tables.RECORDS, ref.key());
+        return ref.versionOf(row == null ? null : kind.read(row));
+    }
+
+    private static String describeLapse(Approval approval, RecordVersion changed) {
+        return "approval " + approval.getId() + " has lapsed, because "
+                + changed.getKind().replace('_', ' ') + " " + changed.getName() + " has changed since it was requested";
+    }
+
+    /** Returns why the command does not start from the state that the approvers saw; empty if it does. */
+    private static String findLapse(CommandContext context, Approval approval, boolean isSameMutation) {
+        // A record that the command creates may have an id that is generated anew in each attempt.
+        Stream<RecordVersion> unseen = context.bases().stream()
+                .filter(base -> isSameMutation
+                        && base.getModRevision() > 0
+                        && !approval.getBasesList().contains(base));
+        Stream<RecordVersion> changed = approval.getBasesList().stream()
+                .filter(base -> !context.bases().contains(base))
+                .filter(base -> !base.equals(versionIn(
+                        context.viewBeforeChanges(), context.kinds().ofName(base.getKind()), base.getName())));
+        return Stream.concat(changed, unseen)
+                .findFirst()
+                .map(base -> describeLapse(approval, base))
+                .orElse("");
     }
 
     static String describeRequirement(ActionPolicy policy) {
@@ -126,7 +196,8 @@ final class Approvals {
      *
      * @return an error if it cannot be requested, otherwise null
      */
-    static @Nullable ErrorDetail request(List<ActionPolicy> policies, CommandContext context) {
+    static @Nullable ErrorDetail request(
+            List<ActionPolicy> policies, List<RecordVersion> bases, CommandContext context) {
         // Remove expired approvals first, so that they do not count towards the limits.
         ExpiredApprovals.sweep(context);
         String requester = context.principal();
@@ -176,6 +247,7 @@ final class Approvals {
                 .setMutation(mutationText)
                 .setMutationSha256(UnsafeByteOperations.unsafeWrap(mutation.sha256()))
                 .setApprovalsRequired(requiredVotes)
+                .addAllBases(bases)
                 .setExpiresAt(Times.timestamp(context.timeMs() + ttlMs));
         ApprovalKind.putMutation(context, id, Operations.wrap(context.command(), requester));
         context.runUnchecked(() -> context.create(APPROVAL.ref(id), approval.build()));

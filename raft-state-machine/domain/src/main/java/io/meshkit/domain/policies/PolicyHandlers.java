@@ -3,8 +3,11 @@ package io.meshkit.domain.policies;
 import static io.meshkit.domain.policies.ActionPolicyKind.ACTION_POLICY;
 
 import io.meshkit.domain.access.AccessChecks;
+import io.meshkit.domain.access.Subjects;
+import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Policies;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.validation.Check;
@@ -14,10 +17,12 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ActionPolicyMutationResponse;
 import io.meshkit.v1.DeleteActionPolicyRequest;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PolicyRequirement;
 import io.meshkit.v1.PutActionPolicyRequest;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates, stores and deletes action policies, and looks up what they require. An action policy names RPCs ("verbs")
@@ -37,7 +42,7 @@ public final class PolicyHandlers {
                         ActionPolicyMutationResponse.getDefaultInstance(),
                         request -> ACTION_POLICY.ref(request.getActionPolicy().getId()),
                         (request, check) -> check(request.getActionPolicy(), check),
-                        (context, request, current) -> Decision.put(request.getActionPolicy())),
+                        PolicyHandlers::put),
                 RecordHandler.changing(
                         ACTION_POLICY,
                         DeleteActionPolicyRequest.getDefaultInstance(),
@@ -130,18 +135,33 @@ public final class PolicyHandlers {
         TicketPattern.check(field + "ticketPattern", policy.getTicketPattern(), check);
     }
 
-    /** Returns what the policies require of an RPC on any record. */
-    public static List<PolicyRequirement> requirements(StoreView view, String verb) {
-        return ActionPolicies.readAll(view).requirementsForRpc(verb);
+    private static Decision<ActionPolicy> put(
+            CommandContext context, PutActionPolicyRequest request, @Nullable ActionPolicy current) {
+        ActionPolicy policy = request.getActionPolicy();
+        if (context.featureLevel() < FeatureLevel.ACCESS_GUARDS) {
+            return Decision.put(policy);
+        }
+        ErrorDetail refusal = request.getAllowLockout() ? null : ApplicationCalls.checkNotCovered(policy, current);
+        for (String approver : policy.getApproversList()) {
+            boolean isNew = current == null || !current.getApproversList().contains(approver);
+            if (refusal == null && isNew && !request.getAllowUnknownSubject()) {
+                refusal = Subjects.checkApprover(context.view(), approver);
+            }
+        }
+        return refusal == null ? Decision.put(policy) : Decision.refuse(refusal);
     }
 
-    /** Returns what the policies require of an RPC on one record. */
-    public static List<PolicyRequirement> requirements(StoreView view, String verb, Policies.Subject subject) {
-        return ActionPolicies.readAll(view).requirementsForRecord(verb, subject);
-    }
-
-    /** Returns true if the policy names the RPC, exactly or by its prefix. */
-    public static boolean matchesRpc(ActionPolicy policy, String verb) {
-        return ActionPolicies.matchesRpc(policy, verb);
+    /**
+     * Returns what the policies require of an RPC.
+     *
+     * @param subject the record, or null for any
+     */
+    public static List<PolicyRequirement> requirements(
+            StoreView view, String rpcName, Policies.@Nullable Subject subject) {
+        return rpcName.equals("EndAccess")
+                ? List.of()
+                : ActionPolicies.covering(view, rpcName, subject).stream()
+                        .flatMap(policy -> ActionPolicies.requirementsOf(policy).stream())
+                        .toList();
     }
 }

@@ -53,7 +53,7 @@ public final class PolicyQueries {
     private static QueryResult listPolicies(StoreView view, ListActionPoliciesRequest request, Check check) {
         String search = Filters.parseSearch(request.getSearch(), check);
         Predicate<ActionPolicy> filter =
-                policy -> (request.getVerb().isEmpty() || PolicyHandlers.matchesRpc(policy, request.getVerb()))
+                policy -> (request.getVerb().isEmpty() || ActionPolicies.covers(policy, request.getVerb(), view))
                         && Filters.containsIgnoringCase(search, policy.getId());
         return RecordList.of(ACTION_POLICY, filter)
                 .respond(view, request, request.getPage(), ListActionPoliciesResponse.newBuilder(), check);

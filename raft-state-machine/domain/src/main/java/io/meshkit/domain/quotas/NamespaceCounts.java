@@ -3,6 +3,7 @@ package io.meshkit.domain.quotas;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
@@ -69,6 +70,14 @@ public final class NamespaceCounts {
         if (context.quotaRevision() > 0) {
             put(context, namespace, shards(context.view(), namespace) + delta);
         }
+    }
+
+    /** Lets a simulation count shards whose mutations it does not see. */
+    public static void assume(Overlay simulatedState, String namespace, long delta) {
+        NamespaceCountRow row = NamespaceCountRow.newBuilder()
+                .setShards(shards(simulatedState, namespace) + delta)
+                .build();
+        simulatedState.put(Tables.META, key(namespace), Bytes.of(row));
     }
 
     private static void put(CommandContext context, String namespace, long shards) {

@@ -137,7 +137,8 @@ public final class CredentialCopies {
         return Times.unixMs(token.getExpiresAt()) > nowMs
                 && isForeign(view, token.getIssuedByQuorum())
                 && !TOKEN.exists(view, TOKEN.ref(token.getId()))
-                && !RevokedTokens.contains(view, token.getId());
+                && !RevokedTokens.contains(view, token.getId())
+                && !TokenKind.precedesEndOfAccess(view, token);
     }
 
     /** Merges a remote renewal into the local token: the later expiry and longer period win. Null if unchanged. */

@@ -1,5 +1,6 @@
 package io.meshkit.domain.replication;
 
+import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Reply;
@@ -76,6 +77,9 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
         // The action policies (reason, ticket, approval) for promoting and demoting a cluster apply too.
         context.applyPoliciesOf("PromoteCluster", request.getRegion());
         context.applyPoliciesOf("DemoteCluster", topology.primary());
+        context.addBase(ReplicationKind.REPLICATION.ref());
+        context.addBase(ClusterKind.CLUSTER.ref(request.getRegion()));
+        context.addBase(ClusterKind.CLUSTER.ref(topology.primary()));
         long pauseMs = request.hasPauseMax() ? Times.ms(request.getPauseMax()) : PAUSE_MS_DEFAULT;
         // A request for approval promotes nothing yet; the checks run later, when the approval is used.
         //

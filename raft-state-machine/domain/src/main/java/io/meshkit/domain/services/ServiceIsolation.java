@@ -5,15 +5,10 @@ import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
+import io.meshkit.domain.access.BindingKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.records.DnsSpellings;
-import io.meshkit.domain.rows.Bytes;
-import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.storage.Cursor;
-import io.meshkit.storage.Keys;
-import io.meshkit.v1.Binding;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.Service;
@@ -81,7 +76,7 @@ final class ServiceIsolation {
         // An "open" service selects peers of any role, without the explicit anyRole confirmation.
         if (ServiceRules.isOpen(service)
                 && (current == null || !ServiceRules.isOpen(current))
-                && anyBindingLimitsPeerRoles()) {
+                && BindingKind.anyLimitsPeerRoles(context.view())) {
             return Errors.invalid(
                     "service.role",
                     "the service selects peers only by their labels, so a peer of any role could take its traffic by"
@@ -127,17 +122,5 @@ final class ServiceIsolation {
                 peer -> allPermitted[0] &= !selector.selects(peer)
                         || context.authority().checkAccess(request, PEER.refOf(peer), peer, context.timeMs()) == null);
         return allPermitted[0];
-    }
-
-    private boolean anyBindingLimitsPeerRoles() {
-        byte[] prefix = {(byte) RowKeys.BINDING};
-        try (Cursor cursor = context.view().scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
-            while (cursor.next()) {
-                if (ServiceRules.limitsPeerRoles(Bytes.parse(Binding.parser(), cursor.value()))) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 }

@@ -304,4 +304,9 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
                 "Delete shards that are no longer needed, or have an administrator run: omnirelay mesh quotas put "
                         + namespace + " --shards-max N");
     }
+
+    @Override
+    public List<String> outputOnlyFields() {
+        return List.of("checksum", "owner_epoch", "holder", "last_failure");
+    }
 }

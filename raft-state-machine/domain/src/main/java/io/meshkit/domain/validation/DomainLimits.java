@@ -74,6 +74,8 @@ public record DomainLimits(
 
     public static final int TRANSACTION_OPERATIONS_MAX = 256;
 
+    public static final int SIMULATED_MUTATIONS_MAX = 10_000;
+
     /** Encoded size of a response (without its record) that is replicated to other regions to answer retries. */
     public static final int REPLICATED_RESPONSE_BYTES_MAX = 64 << 10;
 

@@ -45,8 +45,8 @@ class ApprovalReviewsTest {
         Teams.must(
                 registry,
                 ROOT,
-                Teams.request(
-                        "PutActionPolicy action_policy {id: 'p' verbs: ['PatchConfig', 'PutConfig', 'RegisterPeer']"
+                Make.request(
+                        "PutActionPolicy allow_lockout: true action_policy {id: 'p' verbs: ['PatchConfig', 'PutConfig', 'RegisterPeer']"
                                 + " required_approvals: 1 approvers: 'chief'}"));
     }
 
@@ -62,7 +62,7 @@ class ApprovalReviewsTest {
     }
 
     private void approve(Caller caller, String id) {
-        Teams.must(registry, caller, Teams.request("ApproveMutation id: '" + id + "'"));
+        Teams.must(registry, caller, Make.request("ApproveMutation id: '" + id + "'"));
     }
 
     private static ApplyApprovalRequest apply(String id, String requestId) {
@@ -156,7 +156,7 @@ class ApprovalReviewsTest {
         for (int i = 0; i < 25; i++) {
             request(
                     ANA,
-                    Teams.request("PutConfig name: 'a-" + i + "' text {format: CONFIG_FORMAT_TEXT content: '"
+                    Make.request("PutConfig name: 'a-" + i + "' text {format: CONFIG_FORMAT_TEXT content: '"
                             + "x".repeat(200_000) + "'}"));
         }
 

@@ -4,6 +4,7 @@ import static io.meshkit.domain.Registry.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.v1.Binding;
@@ -14,12 +15,12 @@ class LockRoleTest {
 
     private static ErrorCode grant(Registry registry, String fields) {
         return Teams.code(registry.mutate(
-                ROOT, Teams.request("GrantAccess force: true binding { principal: 'team' " + fields + " }")));
+                ROOT, Make.request("GrantAccess force: true binding { principal: 'team' " + fields + " }")));
     }
 
     private static ErrorCode campaign(Registry registry, String lock) {
         return Teams.code(registry.mutate(
-                TEAM, Teams.request("Campaign scope: '" + lock + "' candidate_id: 'a' ttl { seconds: 60 }")));
+                TEAM, Make.request("Campaign scope: '" + lock + "' candidate_id: 'a' ttl { seconds: 60 }")));
     }
 
     @Test
@@ -46,14 +47,14 @@ class LockRoleTest {
         try (Registry registry = Teams.registry(true)) {
             String restore = "Restore restore_id: 'r' ";
             String begin = "begin { cluster_id: 'c' revision: 1 replace: true restore_access: true }";
-            Teams.must(registry, ROOT, Teams.request(restore + begin));
-            Teams.must(registry, ROOT, Teams.request(restore + """
+            Teams.must(registry, ROOT, Make.request(restore + begin));
+            Teams.must(registry, ROOT, Make.request(restore + """
                     part {
                       number: 1
                       records { binding { id: 'kept' principal: 'team' role: 'mesh.lock' locks: 'mine' } }
                       records { binding { id: 'lost' principal: 'team' role: 'mesh.lock' } }
                     }"""));
-            Teams.must(registry, ROOT, Teams.request(restore + "finish { parts: 1 }"));
+            Teams.must(registry, ROOT, Make.request(restore + "finish { parts: 1 }"));
 
             assertThat(campaign(registry, "mine")).isNull();
             assertThat(campaign(registry, "theirs")).isEqualTo(ErrorCode.FORBIDDEN);

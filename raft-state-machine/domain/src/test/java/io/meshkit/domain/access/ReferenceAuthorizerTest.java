@@ -87,7 +87,7 @@ class ReferenceAuthorizerTest {
                     "PutConfig name: '%' document {}",
                     "Campaign scope: '%' candidate_id: 'c' ttl {seconds: 10}",
                     "PutService service {name: '%'}")) {
-                Teams.must(registry, ROOT, Teams.request(request.replace("%", name)));
+                Teams.must(registry, ROOT, Make.request(request.replace("%", name)));
             }
         }
         Teams.must(registry, ROOT, Make.shard("new", "mine", ""));
@@ -114,7 +114,7 @@ class ReferenceAuthorizerTest {
         // Transactions are made of the samples, approvals have their own test, and the last one names nothing.
         List<String> covered =
                 new ArrayList<>(List.of("Transact", "ApproveMutation", "RejectMutation", "StopExperiment"));
-        SAMPLES.forEach(sample -> covered.add(Requests.rpcName(Teams.request(sample))));
+        SAMPLES.forEach(sample -> covered.add(Requests.rpcName(Make.request(sample))));
 
         assertThat(covered).containsExactlyInAnyOrderElementsOf(verbs);
     }
@@ -124,7 +124,7 @@ class ReferenceAuthorizerTest {
         try (Registry with = registry("theirs");
                 Registry without = registry("others")) {
             for (String text : SAMPLES) {
-                Message sample = Registry.with(Teams.request(text), options -> options.setDryRun(true));
+                Message sample = Registry.with(Make.request(text), options -> options.setDryRun(true));
                 assertThat(Teams.code(with.mutate(TEAM, sample)))
                         .as(text)
                         .isNotIn(ErrorCode.FORBIDDEN, ErrorCode.INVALID_REQUEST);
@@ -200,10 +200,10 @@ class ReferenceAuthorizerTest {
                     "PutRebalancePolicy rebalance_policy {namespace: 'new' owners: OWNER_SOURCE_PEERS peer_roles: '%'}",
                     "PutService service {name: 'mine' role: '%' port: 1}",
                     "PutService service {name: 'mine' shard_namespace: '%'}")) {
-                assertThat(Teams.code(registry.mutate(TEAM, Teams.request(request.replace("%", "theirs")))))
+                assertThat(Teams.code(registry.mutate(TEAM, Make.request(request.replace("%", "theirs")))))
                         .as(request)
                         .isEqualTo(ErrorCode.FORBIDDEN);
-                assertThat(Teams.code(registry.mutate(TEAM, Teams.request(request.replace("%", "mine")))))
+                assertThat(Teams.code(registry.mutate(TEAM, Make.request(request.replace("%", "mine")))))
                         .as(request)
                         .isNotIn(ErrorCode.FORBIDDEN, ErrorCode.INVALID_REQUEST);
             }
@@ -219,7 +219,7 @@ class ReferenceAuthorizerTest {
                     "PutRebalancePolicy rebalance_policy {namespace: 'new' owners: OWNER_SOURCE_PEERS}",
                     "UpdateCluster " + WHY + "cluster {id: 'mine' dependencies: 'theirs'}"
                             + " update_mask {paths: 'dependencies'}")) {
-                Message request = Teams.request(text);
+                Message request = Make.request(text);
                 assertThat(Teams.code(registry.mutate(TEAM, request))).as(text).isEqualTo(ErrorCode.FORBIDDEN);
                 Teams.must(registry, ROOT, request);
                 Teams.must(registry, TEAM, request);
@@ -245,12 +245,12 @@ class ReferenceAuthorizerTest {
     @Test
     void workerThatOutlivesItsPeer_doesNotPassToAnotherTeamsPeerOfThatId() {
         try (Registry registry = registry("theirs")) {
-            Message own = Teams.request("RegisterPeer peer {id: 'p' cluster_id: 'mine'}");
+            Message own = Make.request("RegisterPeer peer {id: 'p' cluster_id: 'mine'}");
             Teams.must(registry, TEAM, own);
             Teams.must(
                     registry,
                     TEAM,
-                    Teams.request("RegisterWorker worker {namespace: 'new' node_id: 'p'} lease_ttl {seconds: 10}"));
+                    Make.request("RegisterWorker worker {namespace: 'new' node_id: 'p'} lease_ttl {seconds: 10}"));
             Teams.must(registry, TEAM, Make.deregister("p"));
             Teams.must(registry, TEAM, own);
             assertThat(new OwnerEligibility(registry.store, "new", registry.nowMs, FeatureLevel.NEWEST)
@@ -274,7 +274,7 @@ class ReferenceAuthorizerTest {
         try (Registry registry = Teams.registry(true)) {
             Teams.grant(
                     registry, TEAM, Binding.newBuilder().setRole("mesh.admin").setLabelSelector("team=a"));
-            Message grant = Teams.request(
+            Message grant = Make.request(
                     "GrantAccess binding {meta {labels {key: 'team' value: 'a'}} principal: 'team' role: 'mesh.admin'}");
 
             assertThat(Teams.code(registry.mutate(TEAM, grant))).isEqualTo(ErrorCode.FORBIDDEN);

@@ -4,6 +4,7 @@ import static io.meshkit.domain.Registry.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.v1.Binding;
@@ -15,11 +16,11 @@ class RestrictedClusterTest {
     private static Registry registry(boolean isFinalized) {
         Registry registry = Teams.registry(isFinalized);
         String create = "CreateCluster options { change_ticket: 't' reason: 'r' } cluster { region: 'eu' owners: 'o' ";
-        Teams.must(registry, ROOT, Teams.request(create + "id: 'open' }"));
+        Teams.must(registry, ROOT, Make.request(create + "id: 'open' }"));
         Teams.must(
                 registry,
                 ROOT,
-                Teams.request(create + "id: 'edge' meta { labels { key: 'meshkit.io/restricted' value: 'true' } } }"));
+                Make.request(create + "id: 'edge' meta { labels { key: 'meshkit.io/restricted' value: 'true' } } }"));
         Teams.grant(registry, SHOP, Binding.newBuilder().setRole("mesh.operate").addPeerRoles("shop"));
         return registry;
     }
@@ -27,7 +28,7 @@ class RestrictedClusterTest {
     private static ErrorCode register(Registry registry, Caller caller, String id, String cluster) {
         return Teams.code(registry.mutate(
                 caller,
-                Teams.request("RegisterPeer peer { id: '" + id + "' role: 'shop' cluster_id: '" + cluster + "' }")));
+                Make.request("RegisterPeer peer { id: '" + id + "' role: 'shop' cluster_id: '" + cluster + "' }")));
     }
 
     @Test
@@ -54,7 +55,7 @@ class RestrictedClusterTest {
     private static ErrorCode setTargets(Registry registry, Caller caller, String targets) {
         return Teams.code(registry.mutate(
                 caller,
-                Teams.request("UpdateCluster options { change_ticket: 't' } update_mask { paths: 'failover_policy' }"
+                Make.request("UpdateCluster options { change_ticket: 't' } update_mask { paths: 'failover_policy' }"
                         + " cluster { id: 'open' failover_policy { mode: FAILOVER_MODE_MANUAL targets: [" + targets
                         + "] } }")));
     }
@@ -65,7 +66,7 @@ class RestrictedClusterTest {
             assertThat(register(registry, SHOP, "a", "edge")).isEqualTo(ErrorCode.FORBIDDEN);
             assertThat(register(registry, SHOP, "a", "open")).isNull();
             String move = "UpdatePeer peer { id: 'a' cluster_id: 'edge' } update_mask { paths: 'cluster_id' }";
-            assertThat(Teams.code(registry.mutate(SHOP, Teams.request(move)))).isEqualTo(ErrorCode.FORBIDDEN);
+            assertThat(Teams.code(registry.mutate(SHOP, Make.request(move)))).isEqualTo(ErrorCode.FORBIDDEN);
 
             Teams.grant(
                     registry,
@@ -74,7 +75,7 @@ class RestrictedClusterTest {
                             .setRole("mesh.read")
                             .addClusters("edge")
                             .addPeerRoles("shop"));
-            Teams.must(registry, SHOP, Teams.request(move));
+            Teams.must(registry, SHOP, Make.request(move));
         }
     }
 

@@ -30,7 +30,7 @@ class SharedApprovalTest {
         Teams.must(
                 registry,
                 ROOT,
-                Teams.request("PutActionPolicy action_policy {id: 'p' verbs: 'Transact' required_approvals: 1}"));
+                Make.request("PutActionPolicy action_policy {id: 'p' verbs: 'Transact' required_approvals: 1}"));
         return registry;
     }
 
@@ -51,7 +51,7 @@ class SharedApprovalTest {
             String id = failingBefore(registry, THEIRS);
             for (String options : List.of("dry_run: true", "request_id: 'same'", "request_id: 'same'")) {
                 Registry.Answer answer = registry.mutate(
-                        TEAM, Teams.request("RejectMutation id: '" + id + "' options {" + options + "}"));
+                        TEAM, Make.request("RejectMutation id: '" + id + "' options {" + options + "}"));
 
                 assertThat(answer.outcome().toString()).doesNotContain("secret", "b-db");
                 assertThat(Teams.code(answer)).isEqualTo(isFinalized ? ErrorCode.FORBIDDEN : null);
@@ -68,11 +68,11 @@ class SharedApprovalTest {
         try (Registry registry = registry(isFinalized)) {
             String id = failingBefore(registry, THEIRS);
             List<Message> requests = List.of(
-                    Teams.request("ApproveMutation id: '" + id + "'"),
-                    Teams.request("RejectMutation id: '" + id + "' options {if_match: '\"1\"'}"),
+                    Make.request("ApproveMutation id: '" + id + "'"),
+                    Make.request("RejectMutation id: '" + id + "' options {if_match: '\"1\"'}"),
                     Registry.with(transact(Make.patch("a-app", "{}")), options -> options.setApprovalId(id)));
             List<ErrorDetail> whileItExists = errors(registry, requests);
-            Teams.must(registry, ROOT, Teams.request("RejectMutation id: '" + id + "'"));
+            Teams.must(registry, ROOT, Make.request("RejectMutation id: '" + id + "'"));
 
             assertThat(whileItExists).doesNotContainNull().isEqualTo(errors(registry, requests));
         }
@@ -91,7 +91,7 @@ class SharedApprovalTest {
             String id = failingBefore(registry, Make.cordon("theirs"));
             Teams.must(registry, ROOT, Make.deregister("theirs"));
 
-            assertThat(Teams.code(registry.mutate(TEAM, Teams.request("RejectMutation id: '" + id + "'"))))
+            assertThat(Teams.code(registry.mutate(TEAM, Make.request("RejectMutation id: '" + id + "'"))))
                     .isEqualTo(ErrorCode.FORBIDDEN);
         }
     }
@@ -102,9 +102,9 @@ class SharedApprovalTest {
         try (Registry registry = registry(isFinalized)) {
             String id = failingBefore(registry, Make.patch("a-db", "{}"));
 
-            assertThat(Teams.code(registry.mutate(TEAM, Teams.request("ApproveMutation id: '" + id + "'"))))
+            assertThat(Teams.code(registry.mutate(TEAM, Make.request("ApproveMutation id: '" + id + "'"))))
                     .isEqualTo(ErrorCode.PRECONDITION_FAILED);
-            Approval rejected = Teams.must(registry, TEAM, Teams.request("RejectMutation id: '" + id + "'"))
+            Approval rejected = Teams.must(registry, TEAM, Make.request("RejectMutation id: '" + id + "'"))
                     .record("approval");
             assertThat(rejected.getMutation()).contains("a-db");
         }

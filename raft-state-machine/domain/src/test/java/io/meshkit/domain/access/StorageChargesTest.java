@@ -152,7 +152,7 @@ class StorageChargesTest {
 
         settle("s", LeaseStep.Kind.EXPIRE);
         ok(PAY, peer("s", 9));
-        ok(PAY, Teams.request("LabelPeer id: 's' set {key: 'k' value: '" + "v".repeat(256) + "'}"));
+        ok(PAY, Make.request("LabelPeer id: 's' set {key: 'k' value: '" + "v".repeat(256) + "'}"));
         assertThat(recordBytes()).containsKey("shop").doesNotContainKeys("pay", "system:test");
 
         ok(PAY, peer("s", 10));
@@ -204,7 +204,7 @@ class StorageChargesTest {
                         Make.leave("a", 0),
                         Make.deregister("a"),
                         peer("b", 1),
-                        Teams.request("Resign scope: 'lock' candidate_id: 'a'"),
+                        Make.request("Resign scope: 'lock' candidate_id: 'a'"),
                         Make.deleteConfig("c"))
                 .forEach(request -> ok(SHOP, request));
         assertThat(registry.mutate(SHOP, update("b")).isRejected()).isTrue();

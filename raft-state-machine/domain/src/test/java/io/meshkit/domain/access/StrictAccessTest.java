@@ -12,6 +12,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.TransactHandlerTest;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
@@ -54,7 +55,17 @@ class StrictAccessTest {
 
     @BeforeEach
     void start() {
-        registry = new Registry().atNewestLevel();
+        startAt(FeatureLevel.NEWEST);
+    }
+
+    /** The rules of the last level that counted administrators by their bindings must replay unchanged. */
+    private void restartBeforeAccessGuards() {
+        registry.close();
+        startAt(FeatureLevel.ACCESS_GUARDS - 1);
+    }
+
+    private void startAt(int level) {
+        registry = new Registry().atLevel(level);
         registry.seedAccess();
         registry.mutate(ROOT, Make.create("eu", ClusterState.CLUSTER_STATE_PASSIVE));
         registry.mutate(ROOT, Make.create("us", ClusterState.CLUSTER_STATE_PASSIVE));
@@ -220,6 +231,7 @@ class StrictAccessTest {
         assertThat(code(
                         ROOT,
                         PutActionPolicyRequest.newBuilder()
+                                .setAllowUnknownSubject(true)
                                 .setActionPolicy(ActionPolicy.newBuilder()
                                         .setId("p")
                                         .addVerbs("CordonPeer")
@@ -235,7 +247,7 @@ class StrictAccessTest {
                 ApproveMutationRequest.newBuilder().setId(id).build();
         Message cordon = Registry.with(Make.cordon("p"), options -> options.setApprovalId(id));
 
-        assertThat(code(colleague, approve)).isNull();
+        assertThat(error(colleague, approve).getMessage()).contains("would not count");
         assertThat(error(asking, cordon).getMessage())
                 .isEqualTo(
                         "policy p requires the approval of another user from sre, and " + id + " has 0 of 1 approvals");
@@ -294,6 +306,7 @@ class StrictAccessTest {
 
     @Test
     void lastAdminAccess_isACredentialToo_whateverTakesItAway() {
+        restartBeforeAccessGuards();
         String certificate = bind(ADMIN);
         assertThat(until()).isEqualTo(AdminAccess.NEVER_EXPIRES);
         bind("ann");
@@ -339,6 +352,7 @@ class StrictAccessTest {
 
     @Test
     void lastAdminAccess_byARoleOfOnesOwn_orByAGroup_counts() {
+        restartBeforeAccessGuards();
         PutRoleRequest boss = PutRoleRequest.newBuilder()
                 .setRole(Role.newBuilder()
                         .setName("boss")

@@ -3,15 +3,11 @@ package io.meshkit.domain.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.TextFormat;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.CommandHandlers;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.Registry;
-import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rpc.Caller;
-import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.GrantAccessRequest;
@@ -57,22 +53,5 @@ final class Teams {
     /** Null if the request was accepted. */
     static ErrorCode code(Registry.Answer answer) {
         return answer.isRejected() ? answer.code() : null;
-    }
-
-    /** @param text the name of an RPC, and its request in protobuf's text format */
-    static Message request(String text) {
-        String[] parts = text.split(" ", 2);
-        Message.Builder request = CommandHandlers.all().stream()
-                .<Message>map(CommandHandler::requestPrototype)
-                .filter(prototype -> Requests.rpcName(prototype).equals(parts[0]))
-                .findFirst()
-                .orElseThrow()
-                .newBuilderForType();
-        try {
-            TextFormat.merge(parts[1], request);
-        } catch (TextFormat.ParseException e) {
-            throw new AssertionError(text, e);
-        }
-        return request.build();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
@@ -124,8 +125,9 @@ class TokenRenewalTest {
         Teams.must(
                 registry,
                 Registry.ROOT,
-                Teams.request("PutActionPolicy action_policy {id: 'p' verbs: ['IssueToken', 'RenewToken']"
-                        + " require_reason: true}"));
+                Make.request(
+                        "PutActionPolicy allow_lockout: true action_policy {id: 'p' verbs: ['IssueToken', 'RenewToken']"
+                                + " require_reason: true}"));
 
         assertThat(registry.mutate(Registry.ROOT, MAKE_RENEWABLE).code()).isEqualTo(ErrorCode.FORBIDDEN);
         Teams.must(registry, Registry.ROOT, Registry.with(MAKE_RENEWABLE, options -> options.setReason("why")));

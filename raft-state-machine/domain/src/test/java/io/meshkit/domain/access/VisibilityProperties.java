@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.meshkit.domain.Make;
 import io.meshkit.domain.Queries;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.catalog.RecordKinds;
@@ -199,7 +200,7 @@ class VisibilityProperties {
     }
 
     private static void run(Registry registry, String request) {
-        Teams.must(registry, Registry.ROOT, Teams.request(request));
+        Teams.must(registry, Registry.ROOT, Make.request(request));
     }
 
     private static Visibility visibility(List<String> limits) {

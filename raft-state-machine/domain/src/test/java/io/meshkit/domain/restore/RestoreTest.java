@@ -206,6 +206,7 @@ class RestoreTest {
         target.mutate(
                 Registry.ROOT,
                 PutActionPolicyRequest.newBuilder()
+                        .setAllowLockout(true)
                         .setActionPolicy(ActionPolicy.newBuilder()
                                 .setId("two")
                                 .addVerbs("*")

@@ -87,7 +87,7 @@ public final class Authorities {
     List<String> policiesThatGuardCredentials() {
         try (StoreSnapshot view = replica.snapshot()) {
             return Stream.of("IssueToken", "IssueJoinToken")
-                    .flatMap(verb -> PolicyHandlers.requirements(view, verb).stream())
+                    .flatMap(verb -> PolicyHandlers.requirements(view, verb, null).stream())
                     .filter(requirement -> requirement.getKind() == PolicyRequirement.Kind.APPROVAL)
                     .map(PolicyRequirement::getPolicy)
                     .distinct()

@@ -159,6 +159,7 @@ public final class DiskGate {
                     DELETE_LEADERSHIP,
                     RESIGN,
                     DELETE_ROLE,
+                    END_ACCESS,
                     REVOKE_ACCESS,
                     REVOKE_TOKEN,
                     REVOKE_TOKEN_BATCH,

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /**
  * Computes when the last credential with admin access expires, after which nobody could administer the registry. The
  * result is shown in the quorum's status and exported for alerts. It is cached until the access records change or that
- * time has passed. Thread-safe.
+ * time comes near. Thread-safe.
  */
 public final class AdminAccessExpiry {
     /** How long before the expiry the warning appears. */
@@ -63,8 +63,8 @@ public final class AdminAccessExpiry {
             return AdminAccess.NEVER_EXPIRES;
         }
         CachedExpiry expiry = cached;
-        if (expiry.accessRevision() != revision
-                || (expiry.untilMs() != AdminAccess.NONE && expiry.untilMs() <= clockMs.getAsLong())) {
+        // An administrator who signs in ends the warning without a change of the access records.
+        if (expiry.accessRevision() != revision || expiry.untilMs() - clockMs.getAsLong() <= WARNING_MS) {
             expiry = new CachedExpiry(revision, AdminAccess.expiresAtMs(view, clockMs.getAsLong()));
             cached = expiry;
         }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,19 @@ public final class Authenticator {
     private final AccessState accessState;
     private final AuthRecheck authRecheck;
     private final Denials denials;
+    private final Consumer<Grants> onAuthorized;
 
-    /** @param providers in the order in which they are tried, with bearer token providers first */
+    /**
+     * @param providers in the order in which they are tried, with bearer token providers first
+     * @param onAuthorized is told of each caller whose call is allowed, and must not block
+     */
     public Authenticator(
-            List<AuthenticationProvider> providers, AccessState accessState, AuthRecheck authRecheck, Denials denials) {
+            List<AuthenticationProvider> providers,
+            AccessState accessState,
+            AuthRecheck authRecheck,
+            Denials denials,
+            Consumer<Grants> onAuthorized) {
+        this.onAuthorized = onAuthorized;
         this.providers = List.copyOf(providers);
         this.accessState = accessState;
         this.authRecheck = authRecheck;
@@ -64,7 +74,9 @@ public final class Authenticator {
         if (verdict.refusal() != null) {
             throw denials.deny(verdict.refusal(), verdict.principalName(), verdict.credentialLabel(), rule.rpcName());
         }
-        return new Principal(Objects.requireNonNull(verdict.grants()));
+        Grants grants = Objects.requireNonNull(verdict.grants());
+        onAuthorized.accept(grants);
+        return new Principal(grants);
     }
 
     /** Returns true if the caller presents no credential that could be valid now. */

@@ -87,6 +87,7 @@ public final class MtlsProvider implements AuthenticationProvider {
                         .setMethod(Caller.MTLS_METHOD)
                         .setId(certificate.getSerialNumber().toString(16))
                         .addAllGroups(Spiffe.groups(id))
+                        .setIssuedAtMs(certificate.getNotBefore().getTime())
                         .setExpiresAtMs(certificate.getNotAfter().getTime())
                         .build());
     }

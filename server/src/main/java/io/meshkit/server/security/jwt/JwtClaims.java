@@ -87,6 +87,10 @@ final class JwtClaims {
                 .setDisplayName(displayName(claims))
                 .addAllGroups(groups(claims))
                 .setExpiresAtMs(saturatedAdd(expiry.getTime(), rules.clockSkewMs()))
+                .setIssuedAtMs(
+                        claims.getIssueTime() == null
+                                ? 0
+                                : claims.getIssueTime().getTime())
                 .setScopeMax(scopeMax(claims))
                 .build();
         Date notBefore = claims.getNotBeforeTime();

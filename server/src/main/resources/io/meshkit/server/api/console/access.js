@@ -18,8 +18,7 @@ const tokens = new Answer(pathIfAllowed('ListTokens', 'meshkit/access/tokens?pag
 /** The tokens of a principal that have not expired. */
 const tokensOf = principal => (tokens.value?.tokens ?? []).filter(each => each.principal === principal && !tokens.value.summaries?.byId[each.id]?.outOfService);
 
-/** The registry knows the groups of a certificate by its name, but not those of a token. */
-const canI = question => post('meshkit/access/can-i', {groups: [...new Set(tokensOf(question.principal).flatMap(each => each.groups))], ...question});
+const canI = question => post('meshkit/access/can-i', {withKnownGroups: !question.groups, ...question});
 
 /** The submitted form. It is asked again while it is shown, because rights change. */
 let asked = '';

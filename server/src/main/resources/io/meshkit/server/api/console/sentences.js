@@ -3,7 +3,7 @@
 import {activities, wordsOfVerb} from './activities.js';
 import {count, named, plural, who} from './format.js';
 
-const NOUNS = {config: 'config document', config_purge: 'config document', leadership: 'lock', binding: 'role binding', approval: 'approval request', namespace_quota: 'quota'};
+const NOUNS = {access_end: 'the access of', config: 'config document', config_purge: 'config document', leadership: 'lock', binding: 'role binding', approval: 'approval request', namespace_quota: 'quota'};
 
 export const nounOf = kind => NOUNS[kind] ?? kind.replaceAll('_', ' ');
 

@@ -54,7 +54,8 @@ class AuthenticatorTest {
                         new MtlsProvider(null, NodeClock.system())),
                 state,
                 new AuthRecheck(ms -> false, System::nanoTime),
-                new Denials(metrics, book));
+                new Denials(metrics, book),
+                _ -> {});
     }
 
     private static X509Certificate certificate() {

@@ -104,7 +104,8 @@ class JwtProviderTest {
                         new MtlsProvider(null, NodeClock.system())),
                 access,
                 new AuthRecheck(ms -> false, System::nanoTime),
-                TestAccess.denials());
+                TestAccess.denials(),
+                _ -> {});
     }
 
     @AfterEach

@@ -12,14 +12,19 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects a change to a binding (a grant of a role), a role or a token that would leave the registry without an
- * administrator, immediately or within a week. The access handlers call it unless the request is forced.
+ * The lockout check below {@link FeatureLevel#ACCESS_GUARDS}, from which on {@code LockoutGuard} replaces it. It rejects
+ * a change to a binding, a role or a token that would leave the registry without an administrator within a week.
  */
-final class Lockout {
+final class EarlierLockoutCheck {
     /** Admin access must last at least this long after a change, so that an operator has time to renew it. */
     static final long MIN_REMAINING_ADMIN_ACCESS_MS = 7L * 24 * 3_600 * 1_000;
 
-    private Lockout() {}
+    private EarlierLockoutCheck() {}
+
+    /** Returns true if a request with this value of {@code force} must pass the check. */
+    static boolean applies(CommandContext context, boolean force) {
+        return !force && context.featureLevel() < FeatureLevel.ACCESS_GUARDS;
+    }
 
     /**
      * Returns an error if the change to the binding would cause a lockout, otherwise null.

@@ -1,0 +1,167 @@
+package io.meshkit.domain.decisions;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.Guard;
+import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.kernel.KindCatalog;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.FileMode;
+import io.meshkit.v1.RecordChange;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a mutation from a file if it would undo a decision. It finds decisions in the journal of the record: they are
+ * the changes that neither a file nor the registry itself has made. Changes from files do not count, so that reverting a
+ * commit works.
+ */
+public final class LaterDecisions implements Guard {
+    /** Begins the request id of every change that a file causes. */
+    public static final String REQUEST_ID_PREFIX = "import-";
+
+    /** The field of an error of this guard. */
+    public static final String OVERRIDE_FIELD = "options.undoDecision";
+
+    /** These bound the work of the apply thread. */
+    private static final int ENTRIES_MAX = 100;
+
+    private static final int BYTES_MAX = 4 << 20;
+
+    @Override
+    public @Nullable ErrorDetail check(CommandContext context) {
+        FileMode mode = context.options().getFileMode();
+        if (mode == FileMode.FILE_MODE_UNSPECIFIED || context.options().getUndoDecision()) {
+            return null;
+        }
+        for (RecordChange change : context.changes()) {
+            RecordKind<?> kind = context.kinds().ofName(change.getKind());
+            ErrorDetail refusal = null;
+            if (!change.hasBefore() && (kind.affectsAccess() || mode == FileMode.FILE_MODE_APPLY)) {
+                refusal = checkNotDeleted(context, change);
+            } else if (change.hasBefore()
+                    && change.hasAfter()
+                    && (kind.affectsAccess() || mode != FileMode.FILE_MODE_SET)) {
+                refusal = checkNotReverted(context, kind, change);
+            }
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable ErrorDetail checkNotDeleted(CommandContext context, RecordChange creation) {
+        for (AuditEntry entry : history(context.view(), creation, 1)) {
+            RecordChange past = changeIn(entry, creation);
+            // Another team's record of the same name is not the one that the file has.
+            if (isDecision(entry)
+                    && !past.hasAfter()
+                    && context.checkMayPut(
+                                    context.kinds().refOf(past.getBefore()), KindCatalog.unwrap(past.getBefore()))
+                            == null) {
+                return undoes("it was deleted", entry);
+            }
+        }
+        return null;
+    }
+
+    /** Returns an error if the update gives a field the value that someone has replaced. */
+    private static @Nullable ErrorDetail checkNotReverted(
+            CommandContext context, RecordKind<?> kind, RecordChange update) {
+        SortedMap<String, FieldChanges.Change> undecided = FieldChanges.of(kind, update);
+        boolean mayBePurged = update.getAfter().hasConfig() && changesContent(undecided);
+        for (AuditEntry entry : history(context.view(), update, ENTRIES_MAX)) {
+            RecordChange past = changeIn(entry, update);
+            if (undecided.isEmpty()
+                    || !past.hasBefore()
+                    || !past.hasAfter()
+                    || createRevision(context, past) != createRevision(context, update)) {
+                return null;
+            }
+            // Nothing is left of a purged version with which the file could be compared.
+            if (mayBePurged
+                    && isDecision(entry)
+                    && !EncodedDocuments.hasContent(past.getBefore().getConfig())) {
+                return undoes("it may hold a purged version, which was replaced", entry);
+            }
+            SortedMap<String, FieldChanges.Change> changed = FieldChanges.of(kind, past);
+            if (!isDecision(entry)) {
+                // Files have set these fields since, and may take that back.
+                changed.keySet().forEach(undecided::remove);
+                mayBePurged &= !changesContent(changed);
+                continue;
+            }
+            for (Map.Entry<String, FieldChanges.Change> field : changed.entrySet()) {
+                FieldChanges.Change planned = undecided.get(field.getKey());
+                if (planned != null
+                        && Objects.equals(planned.after(), field.getValue().before())) {
+                    return undoes(field.getKey() + " was changed", entry);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean changesContent(SortedMap<String, FieldChanges.Change> changes) {
+        return changes.keySet().stream().anyMatch(path -> path.startsWith("text") || path.startsWith("document"));
+    }
+
+    private static long createRevision(CommandContext context, RecordChange change) {
+        return context.kinds()
+                .kindOf(change.getAfter())
+                .meta(KindCatalog.unwrap(change.getAfter()))
+                .getCreateRevision();
+    }
+
+    /** The registry ends a release on behalf of the person who started it. */
+    private static boolean isDecision(AuditEntry entry) {
+        return !entry.getRequestId().startsWith(REQUEST_ID_PREFIX)
+                && (!Caller.isReserved(entry.getActor()) || entry.getVerb().equals("EndConfigRelease"));
+    }
+
+    /** Returns the newest entries of the record, newest first. */
+    private static List<AuditEntry> history(StoreView view, RecordChange record, int entriesMax) {
+        List<AuditEntry> entries = new ArrayList<>();
+        byte[] prefix = RowKeys.auditByRecordPrefix(record.getKind(), record.getName());
+        try (Cursor index = view.scanDescending(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
+            for (long bytes = 0; entries.size() < entriesMax && bytes < BYTES_MAX && index.next(); ) {
+                entries.add(Objects.requireNonNull(Journal.get(view, RowKeys.revisionOf(index.key()))));
+                bytes += entries.getLast().getSerializedSize();
+            }
+        }
+        return entries;
+    }
+
+    private static RecordChange changeIn(AuditEntry entry, RecordChange record) {
+        return entry.getChangesList().stream()
+                .filter(change -> change.getKind().equals(record.getKind())
+                        && change.getName().equals(record.getName()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static ErrorDetail undoes(String change, AuditEntry entry) {
+        return Errors.ofField(
+                ErrorCode.PRECONDITION_FAILED,
+                OVERRIDE_FIELD,
+                "the file would undo a later decision: " + change + " by " + entry.getActor() + " at "
+                        + Instant.ofEpochSecond(entry.getTime().getSeconds()),
+                "Update the file. To undo the decision, set options.undoDecision.");
+    }
+}
