@@ -231,6 +231,13 @@ workers() {
         -Dsurefire.failIfNoSpecifiedTests=false -Dshards.seed="$seed" -Dshards.schedules="$count"
 }
 
+rules() {
+    local count
+    count=$(size 5000 100)
+    within $((count + spare_s)) mvn -B -ntp -q -Dquick -pl raft-state-machine/domain -am package -Dtest=RulesProperties \
+        -Dsurefire.failIfNoSpecifiedTests=false -Drules.seed="$seed" -Drules.runs="$count"
+}
+
 simulation() {
     # Less inlining, as in a node: at first the compiler takes a whole core.
     local flags='-XX:+UseParallelGC -Xms1g -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6'

@@ -1,0 +1,91 @@
+package io.meshkit.domain.rules;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.v1.FileMode;
+import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.PutActionPolicyRequest;
+import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.PutServiceRequest;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.RestoreRequest;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Rule 6: a file does not undo a later decision of an operator, unless an override names that record. */
+final class DecisionsStand implements Invariant {
+    private final World world;
+
+    /** The last change of each record, if it did not come from a file. */
+    private final Map<String, Step.Change> decisions = new TreeMap<>();
+
+    DecisionsStand(World world) {
+        this.world = world;
+    }
+
+    /** Returns the request with which a file writes the record, for some kinds. */
+    static Optional<Message> writeOf(RegistryRecord record) {
+        return Optional.ofNullable(
+                switch (record.getRecordCase()) {
+                    case CONFIG ->
+                        PutConfigRequest.newBuilder()
+                                .setName(record.getConfig().getName())
+                                .setDocument(EncodedDocuments.toParsedForm(record)
+                                        .getConfig()
+                                        .getDocument())
+                                .build();
+                    case BINDING ->
+                        GrantAccessRequest.newBuilder()
+                                .setBinding(record.getBinding())
+                                .setForce(true)
+                                .build();
+                    case SERVICE ->
+                        PutServiceRequest.newBuilder()
+                                .setService(record.getService())
+                                .build();
+                    case ACTION_POLICY ->
+                        PutActionPolicyRequest.newBuilder()
+                                .setActionPolicy(record.getActionPolicy())
+                                .build();
+                    default -> null;
+                });
+    }
+
+    @Override
+    public void check(Step step) {
+        if (step.isApplied()
+                && (step.request() instanceof RestoreRequest || step.request() instanceof PromoteRegionRequest)) {
+            // A restore is a decision about every record, and a backfill leaves another history.
+            decisions.clear();
+            return;
+        }
+        boolean isFromFile = step.options().getFileMode() != FileMode.FILE_MODE_UNSPECIFIED;
+        for (Step.Change change : step.changes()) {
+            String key = step.region() + " " + change.key();
+            Step.Change decision = isFromFile ? decisions.remove(key) : decisions.put(key, change);
+            if (isFromFile && !step.options().getUndoDecision() && decision != null && undoes(change, decision)) {
+                world.report("6: a file undoes " + (decision.isRemoval() ? "a deletion" : "a change"));
+            }
+        }
+    }
+
+    private static boolean undoes(Step.Change change, Step.Change decision) {
+        return decision.isRemoval()
+                ? change.isCreation()
+                : decision.isUpdate()
+                        && !contentOf(decision.before()).equals(contentOf(decision.after()))
+                        && contentOf(change.after()).equals(contentOf(decision.before()));
+    }
+
+    private static Object contentOf(RegistryRecord record) {
+        Message message = RecordKinds.unwrap(record);
+        return record.hasConfig()
+                ? record.getConfig().getDocument()
+                : message.toBuilder()
+                        .clearField(message.getDescriptorForType().findFieldByName("meta"))
+                        .build();
+    }
+}
