@@ -46,7 +46,10 @@ final class OptionNames {
     static ErrorDetail replaceFieldWithOption(ErrorDetail detail, CommandSpec command) {
         String field = detail.getField();
         Optional<String> option = find(field, command);
-        if (option.isEmpty()) {
+        // If the field overrides a check, the fault is not in that option, and the hint names it.
+        if (option.isEmpty()
+                || detail.getHint().contains("add " + option.get() + ",")
+                || detail.getHint().endsWith("add " + option.get() + ".")) {
             return detail;
         }
         String message = detail.getMessage();

@@ -44,9 +44,9 @@ class CommandTargetsTest extends GrantedCredentials {
     private static final Set<String> SELECTING =
             Set.of("--selector", "--batch", "--count", "--spiffe-id", "--all", "PRINCIPAL", "BATCH");
 
-    /** These commands store such an argument in the one record that they write. */
+    /** These commands change one record, which stores such an argument. */
     private static final Pattern STORING = Pattern.compile(
-            "mesh (config purge|services (create|put|update|restrict)|access (bindings|tokens) (create|update)"
+            "mesh (config purge|services (create|put|update|restrict)|access (unblock|(bindings|tokens) (create|update))"
                     + "|bootstrap (issue-token|join|policies (create|put|update)))");
 
     /**

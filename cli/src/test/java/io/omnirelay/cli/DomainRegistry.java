@@ -83,6 +83,7 @@ public final class DomainRegistry implements AutoCloseable {
             return machine.simulate(
                             store,
                             simulation,
+                            ADMINISTRATOR,
                             mutation -> identified(Commands.wrap(mutation, ADMINISTRATOR)),
                             System.currentTimeMillis(),
                             ReadMemory.UNLIMITED)

@@ -49,7 +49,7 @@ class SafeDefaultsTest extends GrantedCredentials {
     }
 
     @Test
-    void end_ofAWorkload_takesTheRightsOfItsGroup_untilANewGrant() {
+    void end_ofAWorkload_takesTheRightsOfItsGroup_untilItIsUnblocked() {
         String id = join("gw-1");
         ok("access bindings create --role mesh.operate --group " + id.replace("gw-1", "*"));
         assertThat(run(as("gw-1"), "peers create by-gw").exitCode()).isZero();
@@ -68,7 +68,10 @@ class SafeDefaultsTest extends GrantedCredentials {
 
         assertThat(fails(FORBIDDEN, joinCommand("gw-1", "again"))).contains("was ended");
 
-        ok("access bindings create --role mesh.read --principal " + id);
+        String bind = "access bindings create --role mesh.read --principal " + id;
+        assertThat(fails(REFUSED, bind)).contains("access unblock");
+        ok("access unblock --yes " + id);
+        ok(bind);
         assertThat(bindings(id)).extracting(Binding::getRole).containsExactly("mesh.read");
         ok("access can-i ListPeers --principal " + id);
         assertThat(run(as("gw-1"), "peers list").exitCode())
@@ -108,7 +111,7 @@ class SafeDefaultsTest extends GrantedCredentials {
 
         ok("access bindings create --principal gina@example.com --role mesh.read");
         fails(NOT_FOUND, "access end gina@example.com --yes --force");
-        assertThat(bindings("gina@example.com")).isEmpty();
+        assertThat(bindings("gina@example.com")).singleElement().matches(binding -> !binding.getBlocked());
     }
 
     @ParameterizedTest

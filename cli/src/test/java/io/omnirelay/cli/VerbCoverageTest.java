@@ -2,8 +2,10 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.v1.Binding;
 import io.meshkit.v1.CanIResponse;
 import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.ListBindingsResponse;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
@@ -47,6 +49,11 @@ class VerbCoverageTest {
                     "StartScrub",
                     q -> StartScrubResponse.newBuilder()
                             .setScrub(Scrub.newBuilder().setState(Scrub.State.RUNNING))
+                            .build());
+            registry.on(
+                    "ListBindings",
+                    q -> ListBindingsResponse.newBuilder()
+                            .addBindings(Binding.newBuilder().setId("b").setBlocked(true))
                             .build());
             RegionState own = RegionState.newBuilder()
                     .setRegion("a")

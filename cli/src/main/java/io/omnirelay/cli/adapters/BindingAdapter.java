@@ -35,9 +35,9 @@ final class BindingAdapter extends RecordAdapter {
 
     @Override
     public Message createRequest(Message record) {
-        // Force imports even a binding that has expired or names a deleted cluster. Force also skips the check against
-        // locking out administrators, which is safe because a new binding removes no access.
-        return grantRequest(record).setForce(true).build();
+        // Force imports even a binding that has expired or names a deleted cluster. A new binding removes no access,
+        // unless it is a block, for which force would also skip the lockout check.
+        return grantRequest(record).setForce(!((Binding) record).getBlocked()).build();
     }
 
     @Override

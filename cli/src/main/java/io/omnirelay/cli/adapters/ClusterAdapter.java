@@ -37,11 +37,6 @@ final class ClusterAdapter extends RecordAdapter {
     }
 
     @Override
-    Set<String> outputOnlyFields() {
-        return Set.of("change_kind", "failover_epoch", "failed_over_at");
-    }
-
-    @Override
     public List<Reference> references(Message record) {
         return Reference.forNames(ClusterKind.CLUSTER, ((Cluster) record).getDependenciesList());
     }

@@ -44,12 +44,6 @@ final class PeerAdapter extends RecordAdapter {
                 DeregisterPeerRequest.getDefaultInstance());
     }
 
-    @Override
-    Set<String> outputOnlyFields() {
-        // "hands_over" is true while the peer's shards are being moved away; "down" says why the peer is down.
-        return Set.of("status", "lease", "hands_over", "down", "drain", "admin_state_since");
-    }
-
     /**
      * Strips the server-managed fields. A deregistered peer (status LEFT) keeps its status and the reason for it. Any
      * other peer keeps only its lease's TTL, and gets a new lease when it is imported.

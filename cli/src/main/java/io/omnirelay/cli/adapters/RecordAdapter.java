@@ -140,26 +140,26 @@ public class RecordAdapter {
                 message.getDescriptorForType().getFullName() + " without " + type.getFullName());
     }
 
-    /** Returns the names of the fields, apart from {@code meta}, that only the registry writes. */
-    Set<String> outputOnlyFields() {
-        return Set.of();
-    }
-
     /**
      * Returns the record without server-managed fields. Its metadata keeps only labels and annotations, and a lease
      * only its TTL.
      */
     public Message withoutServerFields(Message message) {
         Message.Builder builder = message.toBuilder();
-        Set<String> outputOnly = outputOnlyFields();
+        List<String> outputOnly = kind.outputOnlyFields();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (outputOnly.contains(field.getName())) {
                 builder.clearField(field);
             }
         }
-        RecordMeta meta = meta(message);
+        return withoutHeader(builder.build());
+    }
+
+    /** Returns the record with only the labels and annotations of its metadata. */
+    public static Message withoutHeader(Message record) {
+        RecordMeta meta = meta(record);
         return withMeta(
-                builder.build(),
+                record,
                 RecordMeta.newBuilder()
                         .putAllLabels(meta.getLabelsMap())
                         .putAllAnnotations(meta.getAnnotationsMap())

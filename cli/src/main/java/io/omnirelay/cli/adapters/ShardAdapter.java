@@ -28,11 +28,6 @@ final class ShardAdapter extends RecordAdapter {
                 DeleteShardRequest.getDefaultInstance());
     }
 
-    @Override
-    Set<String> outputOnlyFields() {
-        return Set.of("checksum", "owner_epoch", "holder", "last_failure");
-    }
-
     /** Returns the peers (service instances) that the shard names as its owner and its leader. */
     @Override
     public List<Reference> references(Message record) {

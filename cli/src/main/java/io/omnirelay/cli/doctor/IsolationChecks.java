@@ -6,10 +6,7 @@ import io.meshkit.api.ServiceRules;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.AccessServiceGrpc;
-import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.Binding;
-import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListRebalancePoliciesRequest;
@@ -27,7 +24,6 @@ import io.omnirelay.cli.output.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -82,62 +78,26 @@ public final class IsolationChecks {
                 : checks.findings;
     }
 
-    /**
-     * Checks, before role-limited bindings are granted, that no open service would defeat the limit. Throws only if no
-     * role-limited binding exists yet, and an open service was created since the last upgrade. Otherwise it just adds a note, so that credentials can always be
-     * renewed and scripts keep working after an upgrade.
-     */
-    public static void checkBeforeGrant(Session session, List<Binding> newBindings, Consumer<String> notes) {
-        if (newBindings.stream().noneMatch(ServiceRules::limitsPeerRoles)) {
+    /** Names the open services that defeat the limit of bindings that were granted for certain peer roles. */
+    public static void noteOpenServices(Session session, List<Binding> granted, Consumer<String> notes) {
+        if (granted.stream().noneMatch(ServiceRules::limitsPeerRoles)) {
             return;
         }
-        MeshKitClient client = session.client();
-        List<Service> openServices;
-        boolean mustReject;
         try {
-            openServices = client.services()
+            String names = session.client()
+                    .services()
                     .list(ListServicesRequest.getDefaultInstance())
                     .filter(ServiceRules::isOpen)
-                    .toList();
-            mustReject = !openServices.isEmpty()
-                    && listBindings(client).stream().noneMatch(ServiceRules::limitsPeerRoles)
-                    && hasNewService(session, openServices);
+                    .map(Service::getName)
+                    .collect(Collectors.joining(", "));
+            if (!names.isEmpty()) {
+                notes.accept("a credential that is limited to a role could still receive the traffic of these services,"
+                        + " because they select peers by labels alone: " + names
+                        + ". Restrict each service to its intended roles: " + RESTRICT_COMMAND + "NAME --role ROLE");
+            }
         } catch (RegistryException e) {
             notes.accept("could not check which services a peer of any role can join: " + e.getMessage());
-            return;
         }
-        String observation = "a credential that is limited to a role could still receive the traffic of these"
-                + " services, because they select peers by labels alone: "
-                + openServices.stream().map(Service::getName).collect(Collectors.joining(", "));
-        String help = "Restrict each service to its intended roles: " + RESTRICT_COMMAND + "NAME --role ROLE";
-        if (mustReject) {
-            throw RegistryException.precondition(observation, help);
-        }
-        if (!openServices.isEmpty()) {
-            notes.accept(observation + ". " + help);
-        }
-    }
-
-    /** Returns true if one of the services was certainly created after the last upgrade. */
-    private static boolean hasNewService(Session session, List<Service> services) {
-
-        ListAuditHeadsRequest upgrades = ListAuditHeadsRequest.newBuilder()
-                .setVerb("RaiseFeatureLevel")
-                .setDescending(true)
-                .build();
-        // If the audit log has no upgrade, the quorum has been at this level at least since the oldest audit entry.
-        long upgradeRevision = firstRevision(session, upgrades)
-                .or(() -> firstRevision(session, ListAuditHeadsRequest.getDefaultInstance()))
-                .orElse(Long.MAX_VALUE);
-        return services.stream().anyMatch(service -> service.getMeta().getCreateRevision() >= upgradeRevision);
-    }
-
-    private static Optional<Long> firstRevision(Session session, ListAuditHeadsRequest request) {
-        return session.client()
-                .pages(AuditServiceGrpc.getListAuditHeadsMethod(), request)
-                .records(AuditEntry.class)
-                .findFirst()
-                .map(AuditEntry::getRevision);
     }
 
     private static List<Binding> listBindings(MeshKitClient client) {

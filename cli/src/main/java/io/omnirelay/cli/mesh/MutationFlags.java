@@ -76,10 +76,16 @@ public final class MutationFlags {
 
     /** Returns options that make a read-modify-write fail if the record has changed since it was read. */
     public MutationOptions optionsIfUnchanged(RecordMeta read) {
-        // A command that is repeated with its request id must send the same precondition.
-        return ifMatch.isEmpty() && requestId.isEmpty() && read.getModRevision() > 0
+        return ifMatch.isEmpty() && read.getModRevision() > 0
                 ? options().toBuilder().setIfMatch(Etags.etagOf(read)).build()
                 : options();
+    }
+
+    /** Makes the later write fail if the record has changed since it was read, unless the user has given an etag. */
+    public void requireUnchanged(RecordMeta read) {
+        if (ifMatch.isEmpty()) {
+            ifMatch = Etags.etagOf(read);
+        }
     }
 
     /** Returns true for a dry run or an approval request, neither of which applies the change. */

@@ -125,7 +125,7 @@ public final class RecordWrite extends RecordArguments {
         Message stored = find(session, adapter, fresh.build());
         if (stored == null) {
             // A limited credential is not told whether the record exists, and must not replace one unseen.
-            flags.createsOnly = flags.ifMatch.isEmpty() && flags.requestId.isEmpty();
+            flags.createsOnly = flags.ifMatch.isEmpty();
             options = flags.options();
             return fresh;
         }
@@ -134,11 +134,11 @@ public final class RecordWrite extends RecordArguments {
         removedFields.forEach(path -> remove(merged, path, path));
         removedLabels.forEach(key -> remove(merged, "meta.labels." + key, key));
         fill.accept(merged);
+        options = flags.optionsIfUnchanged(RecordAdapter.meta(stored));
         if (!isUpdate()) {
             requireNothingDropped(session, adapter, fresh.build(), merged.build(), current);
             return fresh;
         }
-        options = flags.optionsIfUnchanged(RecordAdapter.meta(stored));
         updated = current;
         return merged;
     }

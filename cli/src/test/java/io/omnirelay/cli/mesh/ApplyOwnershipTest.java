@@ -36,6 +36,8 @@ class ApplyOwnershipTest extends ApplyFixture {
 
         assertThat(applied.out()).startsWith("""
                 + shard n/s
+                    + status: "active"
+                    + strategyId: "rendezvous"
                 ! peer gone
                     exists: false is kept, because the process owns it; the file has true
                 ! peer moved

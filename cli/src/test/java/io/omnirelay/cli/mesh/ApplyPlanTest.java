@@ -101,6 +101,56 @@ class ApplyPlanTest extends ApplyFixture {
     }
 
     @Test
+    void quota_countsTheShardsOfAllParts() {
+        registry.server().on("SimulateMutations", request -> {
+            if (((SimulateMutationsRequest) request).getMutationsCount() > 6) {
+                throw RegistryException.of(ErrorCode.LIMIT_EXCEEDED, "too large", "");
+            }
+            return registry.answer(request);
+        });
+        mesh("quotas put n --shards-max 15");
+
+        assertThat(refused("apply" + SET, shards("s", 20), ErrorCode.LIMIT_EXCEEDED)
+                        .out())
+                .contains("5 failed");
+        diffAndApply(shards("s", 12));
+        assertThat(diffAndApply(shards("t", 15))).containsSubsequence("+ shard n/t2", "- shard n/s", "+ shard n/t3");
+    }
+
+    @Test
+    void createdRecord_isShownWithItsFields() {
+        assertThat(piped("diff", "bindings: [{id: dashboards, principal: contractor, role: mesh.admin}]")
+                        .out())
+                .startsWith("""
+                        + binding dashboards
+                            + principal: "contractor"
+                            + role: "mesh.admin"
+                        """);
+    }
+
+    @Test
+    void override_liftsOneCheck_forTheRecordThatItNames() {
+        String records =
+                "peers: [{id: a}, {id: b}]\npolicies: [{id: all, verbs: [RegisterWorker], requireReason: true}]";
+        piped("apply", "peers: [{id: a}, {id: b}]");
+        mesh("peers delete a --yes");
+        mesh("peers delete b --yes");
+
+        assertThat(refused("apply --override operator:peer/a", records, ErrorCode.PRECONDITION_FAILED)
+                        .out())
+                .contains("--override operator:peer/b", "--override lockout:policy/all")
+                .doesNotContain("operator:peer/a");
+        assertThat(refused("apply --override operator", records, ErrorCode.PRECONDITION_FAILED)
+                        .out())
+                .contains("1 failed");
+        refused("apply --override lockout", records, ErrorCode.INVALID_REQUEST);
+        refused("apply --override operator:pear/a", records, ErrorCode.INVALID_REQUEST);
+        assertThat(piped("apply --override operator:peer/*,lockout:policy/all", records)
+                        .out())
+                .contains("3 created");
+    }
+
+    @Test
     void unchangedRecords_areListed_andNotWritten() {
         String records = shards("s", 600);
         piped("import", records);

@@ -202,6 +202,8 @@ class ApplySetTest extends ApplyFixture {
         Cli.Result result =
                 piped("apply -f " + directory.resolve("mesh"), "clusters: [{id: eu, region: r, owners: [o]}]");
 
-        assertThat(result.out()).startsWith("+ cluster eu\n+ peer p\n+ peer q\n+ shard n/s\n+ service s\n5 created");
+        assertThat(result.out().lines().filter(line -> line.startsWith("+")))
+                .containsExactly("+ cluster eu", "+ peer p", "+ peer q", "+ shard n/s", "+ service s");
+        assertThat(result.out()).contains("\n5 created");
     }
 }

@@ -334,6 +334,7 @@ class BackupTest {
                         .setTokenUsesMax(5))
                 .build());
         make(PutActionPolicyRequest.newBuilder()
+                .setAllowLockout(true)
                 .setActionPolicy(ActionPolicy.newBuilder()
                         .setId("four-eyes")
                         .addVerbs("*")
@@ -417,7 +418,7 @@ class BackupTest {
         Cli cli = second.cli(directory);
         Cli.Result asked = cli.run("mesh", "import", "--dry-run", file.toString());
         assertThat(asked.out())
-                .contains("+ cluster eu\n+ peer good\n+ shard n/s\n")
+                .containsSubsequence("+ cluster eu\n", "+ peer good\n", "+ shard n/s\n")
                 .contains("would be: 3 created, 0 changed, 0 unchanged, 1 failed, 1 not tried")
                 .contains("failed: peer lost");
         assertThat(asked.exitCode())

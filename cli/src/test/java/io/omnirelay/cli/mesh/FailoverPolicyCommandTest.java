@@ -106,7 +106,7 @@ class FailoverPolicyCommandTest {
         Cli.Result result = cli.run("mesh", "apply", "-f", file.toString());
 
         assertThat(result.out() + result.err())
-                .contains("is kept, because the operator owns it", "would undo a later decision");
+                .contains("is kept, because the operator owns it", "cannot go from ACTIVE to PASSIVE");
         assertThat(cli.ok("mesh", "export")).doesNotContain("ready: true");
     }
 

@@ -201,7 +201,10 @@ class ImportExportTest {
 
     @Test
     void import_dryRun_showsAndChangesNothing() {
-        assertThat(importing("--dry-run", "--import-id", "i").out()).isEqualTo("""
+        String plan = importing("--dry-run", "--import-id", "i").out();
+
+        assertThat(plan).contains("+ cluster eu\n    + failoverPolicy.maxLag: ");
+        assertThat(plan.replaceAll("(?m)^ .*\n", "")).isEqualTo("""
                         + cluster eu
                         + cluster us
                         + peer p-1

@@ -87,25 +87,6 @@ class PolicyCommandTest {
     }
 
     @Test
-    void put_coveringAutomaticCalls_isRefusedForThoseInItsScope() {
-        registry.on(
-                "PutActionPolicy",
-                q -> ActionPolicyMutationResponse.newBuilder()
-                        .setActionPolicy(((PutActionPolicyRequest) q).getActionPolicy())
-                        .build());
-        String put = "mesh policies put p --require-approvals 1 --rpc ";
-
-        Cli.Result result = run(put + "* --namespace n");
-
-        assertThat(result.exitCode()).as(result.err()).isEqualTo(6);
-        assertThat(result.err())
-                .contains("--allow-lockout", "RegisterWorker")
-                .doesNotContain("RegisterPeer", "Campaign");
-        assertThat(run(put + "Register* --cluster c").err()).contains("automatically: RegisterPeer\n");
-        assertThat(run(put + "AssignShard,SetShardStatus,DeleteShard").err()).isEmpty();
-    }
-
-    @Test
     void put_withoutAVerb_isRefused() {
         Cli.Result result = run("mesh policies put p --require-reason");
 

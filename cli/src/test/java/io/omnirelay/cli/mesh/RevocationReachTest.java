@@ -5,19 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.testing.Slow;
-import io.meshkit.v1.AccessToken;
-import io.meshkit.v1.Binding;
+import io.meshkit.v1.EndAccessResponse;
 import io.meshkit.v1.GetReplicationStatusResponse;
-import io.meshkit.v1.ListBindingsResponse;
 import io.meshkit.v1.ListRegionsResponse;
-import io.meshkit.v1.ListTokensResponse;
 import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RevokeCertificatesResponse;
-import io.meshkit.v1.RevokeTokenRequest;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,18 +40,6 @@ class RevocationReachTest {
                         .addRegions(Region.newBuilder().setName("eu"))
                         .addRegions(Region.newBuilder().setName("us"))
                         .build());
-        registry.on("WhoAmI", q -> FakeRegistry.caller().setCredentialId("own").build());
-        registry.on(
-                "ListBindings",
-                q -> ListBindingsResponse.newBuilder()
-                        .addBindings(Binding.newBuilder().setId("b"))
-                        .build());
-        registry.on(
-                "ListTokens",
-                q -> ListTokensResponse.newBuilder()
-                        .addTokens(AccessToken.newBuilder().setId("own"))
-                        .addTokens(AccessToken.newBuilder().setId("other"))
-                        .build());
     }
 
     @AfterEach
@@ -69,22 +53,8 @@ class RevocationReachTest {
                 .run(("mesh " + command + " --yes").split(" "));
     }
 
-    private void refuse(String method, ErrorCode code) {
-        registry.on(method, q -> {
-            throw RegistryException.of(code, "refused", "");
-        });
-    }
-
-    private List<String> revokedTokens() {
-        return registry.requests("RevokeToken").stream()
-                .map(request -> ((RevokeTokenRequest) request).getId())
-                .toList();
-    }
-
     @ParameterizedTest
     @CsvSource({
-        "access end p, false, true, true",
-        "access end p, true, true, false",
         "access tokens delete t, false, false, false",
         "access tokens delete t, true, false, true",
         "access tokens revoke-batch b, false, true, true",
@@ -132,45 +102,37 @@ class RevocationReachTest {
         assertThat(run("access tokens delete t").err()).contains("may not reach us.");
     }
 
-    @Test
-    void end_whenTheRegionsCannotBeListed_warns() {
-        refuse("ListRegions", ErrorCode.NO_LEADER);
-
-        Cli.Result result = run("access end p --timeout 5s");
-
-        assertThat(result.err()).contains("failed to list the regions");
-        assertThat(revokedTokens()).containsExactly("other", "own");
-    }
-
     @ParameterizedTest
-    @CsvSource({"ListRegions, false", "GetReplicationStatus, true"})
-    void end_whenALookupIsForbidden_succeeds(String method, boolean warns) {
-        refuse(method, ErrorCode.FORBIDDEN);
+    @CsvSource({"7, 0", "6, 6"})
+    void end_succeedsOnlyOnceEveryRegionHasIt(long sequence, int exitCode) {
+        registry.on(
+                "EndAccess",
+                q -> EndAccessResponse.newBuilder().setReplicationSequence(7).build());
+        var status = GetReplicationStatusResponse.newBuilder();
+        status.addRegionsBuilder()
+                .setRegion("us")
+                .getStateBuilder()
+                .setRole(RegionRole.REGION_ROLE_FOLLOWER)
+                .getPositionBuilder()
+                .setSequence(sequence);
+        registry.on("GetReplicationStatus", q -> status.build());
 
-        Cli.Result result = run("access end p");
+        Cli.Result result = run("access end p --timeout 2s");
 
-        assertThat(result.exitCode()).isZero();
-        assertThat(result.err().contains("may not reach us.")).isEqualTo(warns);
-        assertThat(revokedTokens()).containsExactly("other", "own");
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
+        assertThat(result.err().contains("it has not reached us")).isEqualTo(exitCode != 0);
     }
 
     @Test
-    void end_withThePrimaryDown_revokesAllTokensButTheCallers() {
-        refuse("RevokeAccess", ErrorCode.NO_QUORUM);
+    void end_withThePrimaryDown_saysHowToRevokeTheTokens() {
+        registry.on("EndAccess", q -> {
+            throw RegistryException.of(ErrorCode.NO_QUORUM, "refused", "");
+        });
 
-        Cli.Result result = run("access end p --timeout 4s");
+        Cli.Result result = run("access end p --timeout 2s");
 
         assertThat(result.exitCode()).isNotZero();
-        assertThat(result.err()).contains("own stays valid", "bindings of p may remain");
-        assertThat(revokedTokens()).containsExactly("other");
-    }
-
-    @Test
-    void end_whenABindingIsRefused_keepsTheTokens() {
-        refuse("RevokeAccess", ErrorCode.FORBIDDEN);
-
-        assertThat(run("access end p").exitCode()).isNotZero();
-        assertThat(revokedTokens()).isEmpty();
+        assertThat(result.err()).contains("tokens delete ID --context FILE");
     }
 
     @ParameterizedTest

@@ -76,7 +76,7 @@ final class RegistryRecords {
             entry("replication", RegistryRecords::replication));
 
     /** These have no list of their own, and are shown with the certificates or versions that they concern. */
-    private static final Set<String> UNLISTED = Set.of("revocation", "config_purge");
+    private static final Set<String> UNLISTED = Set.of("revocation", "config_purge", "access_end");
 
     private RegistryRecords() {}
 

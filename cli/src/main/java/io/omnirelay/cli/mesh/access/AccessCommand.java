@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.CanIResponse;
+import io.meshkit.v1.EndAccessRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
@@ -61,20 +62,36 @@ public final class AccessCommand {
 
     @Command(
             description = {
-                "Ends all access of a principal: revokes the bindings that name it, its certificates and its tokens.",
-                "A principal with a JWT or a certificate is also blocked until it gets a new binding, so that it loses"
-                        + " the rights of its groups."
+                "Ends all access of a principal in every region: its bindings, credentials and approval votes.",
+                "A principal with a JWT or a certificate is also blocked, so that it loses the rights of its groups."
             })
     int end(
             @Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL_HELP) String principal,
             @Option(
-                            names = "--force",
-                            description =
-                                    "Proceed even if the registry does not know the principal, or if this would remove"
-                                            + " all admin access.")
-                    boolean force,
+                            names = "--allow-unknown-subject",
+                            description = "Proceed even if the registry does not know the principal.")
+                    boolean allowUnknown,
+            @Option(names = "--allow-lockout", description = "Proceed even if no administrator would remain.")
+                    boolean allowLockout,
+            @Option(names = "--force", description = "The same as both --allow options.") boolean force,
             @Mixin MutationFlags flags) {
-        return new EndAccess(mesh, principal, force, flags).run();
+        EndAccessRequest request = EndAccessRequest.newBuilder()
+                .setPrincipal(principal)
+                .setAllowUnknownSubject(allowUnknown || force)
+                .setAllowLockout(allowLockout || force)
+                .build();
+        return new EndAccess(mesh, request, flags).run();
+    }
+
+    @Command(
+            description = {
+                "Removes the block of a principal, which then has the rights of its groups again.",
+                "The credentials from before its access ended stay invalid."
+            })
+    int unblock(
+            @Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL_HELP) String principal,
+            @Mixin MutationFlags flags) {
+        return new PrincipalAccess(mesh).unblock(principal, flags);
     }
 
     @IgnoredOptions("--consistency")
@@ -147,7 +164,8 @@ public final class AccessCommand {
                             names = "--group",
                             paramLabel = "GROUP",
                             split = ",",
-                            description = "With --principal: a group that the principal belongs to. Repeatable.")
+                            description =
+                                    "With --principal: a group that the principal belongs to. Repeatable. Default: the groups of its tokens and of its last sign-in.")
                     @Nullable
                     List<String> groups,
             @Mixin Target target) {
@@ -157,6 +175,7 @@ public final class AccessCommand {
         CanIRequest request = target.toRequest(rpc)
                 .setPrincipal(Texts.orEmpty(principal))
                 .addAllGroups(Texts.orEmpty(groups))
+                .setWithKnownGroups(groups == null)
                 .build();
         try (Session session = mesh.session()) {
             CanIResponse response = session.call(AccessServiceGrpc.getCanIMethod(), request);

@@ -81,11 +81,9 @@ public final class BindingsCommand {
                         }
                     },
                     flags));
-            // Warns or fails if a service selects its peers by labels alone, which would defeat a --peer-role
-            // restriction.
-            IsolationChecks.checkBeforeGrant(
-                    session, List.of(binding), write.mesh().streams()::note);
             write.send(session, binding);
+            IsolationChecks.noteOpenServices(
+                    session, List.of(binding), write.mesh().streams()::note);
         }
         return 0;
     }

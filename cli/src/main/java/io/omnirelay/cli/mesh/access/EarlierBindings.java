@@ -26,6 +26,7 @@ final class EarlierBindings {
         this.session = session;
         this.newBindings = newBindings;
         this.bindings = existing.stream()
+                .filter(binding -> !binding.getBlocked())
                 .filter(binding ->
                         !RecordSummaries.of(binding, session.clock().nowMs()).getOutOfService())
                 .filter(binding -> !newBindings.contains(
@@ -47,19 +48,15 @@ final class EarlierBindings {
         }
     }
 
-    /** Omits the bindings that the grant has removed: a block, and those that had the same id. */
+    /** Omits the bindings that the grant has replaced, because they had the same id. */
     EarlierBindings without(List<Binding> granted) {
         List<String> ids = granted.stream().map(Binding::getId).toList();
         return new EarlierBindings(
                 session,
                 newBindings,
                 bindings.stream()
-                        .filter(binding -> !binding.getBlocked() && !ids.contains(binding.getId()))
+                        .filter(binding -> !ids.contains(binding.getId()))
                         .toList());
-    }
-
-    boolean isBlocked() {
-        return bindings.stream().anyMatch(Binding::getBlocked);
     }
 
     List<Binding> all() {

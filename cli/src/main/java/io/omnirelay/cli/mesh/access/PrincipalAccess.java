@@ -2,6 +2,8 @@ package io.omnirelay.cli.mesh.access;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.AccessToken;
@@ -12,6 +14,7 @@ import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.ListTokensRequest;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RevokeAccessRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
@@ -69,6 +72,28 @@ final class PrincipalAccess {
                         .with("bindings", toJsonArray(bindings))
                         .with("tokens", toJsonArray(tokens));
                 mesh.streams().out().print(Json.format(mesh.global().format(), json));
+            }
+        }
+        return 0;
+    }
+
+    int unblock(String principal, MutationFlags flags) {
+        try (Session session = mesh.session()) {
+            List<Binding> blocks = listBindings(session.client(), principal).stream()
+                    .filter(Binding::getBlocked)
+                    .toList();
+            if (blocks.isEmpty()) {
+                throw RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        principal + " is not blocked",
+                        "To see the blocks, run: omnirelay mesh access bindings list");
+            }
+            flags.confirm("unblock", principal, mesh.streams());
+            var method = AccessServiceGrpc.getRevokeAccessMethod();
+            for (Binding block : blocks) {
+                RevokeAccessRequest request =
+                        RevokeAccessRequest.newBuilder().setId(block.getId()).build();
+                mesh.printMutation(method, session.call(method, request, flags.optionsIfUnchanged(block.getMeta())));
             }
         }
         return 0;

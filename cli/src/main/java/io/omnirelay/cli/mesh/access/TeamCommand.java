@@ -4,6 +4,7 @@ import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.ServiceRules;
 import io.meshkit.client.ClientContext;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.AccessServiceGrpc;
@@ -39,6 +40,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -190,9 +192,6 @@ public final class TeamCommand implements Callable<Integer> {
         Streams streams = accessCommand.mesh.streams();
         try (Session session = accessCommand.mesh.session()) {
             List<Binding> templates = buildBindings();
-            // Warn or fail if a service selects peers by labels alone, which would defeat a binding's limit to certain
-            // roles.
-            IsolationChecks.checkBeforeGrant(session, templates, streams::note);
             boolean isRenewable = shouldBeRenewable();
             requireWritable(target);
             requireNoOtherCredential(target, adminContext);
@@ -208,6 +207,7 @@ public final class TeamCommand implements Callable<Integer> {
                 streams.out().println(AccessTexts.describeRenewal(token));
             }
             RecordGroup.BINDINGS.table().print(rights, streams);
+            IsolationChecks.noteOpenServices(session, templates, streams::note);
         }
         return 0;
     }
@@ -221,12 +221,7 @@ public final class TeamCommand implements Callable<Integer> {
     private List<Binding> setRights(Session session, List<Binding> bindings) {
         Streams streams = accessCommand.mesh.streams();
         EarlierBindings earlier = EarlierBindings.find(session, principal, bindings, !add, streams);
-        if (!add && earlier.isBlocked()) {
-            throw RegistryException.precondition(
-                    "nothing was granted, because " + principal
-                            + " is blocked, and would also get back the rights of its groups",
-                    "If that is intended, add --add.");
-        } else if (!replace && !add) {
+        if (!replace && !add) {
             earlier.requireNoOtherRights(principal);
         } else if (replace) {
             BulkChange.announce(
@@ -466,9 +461,14 @@ public final class TeamCommand implements Callable<Integer> {
                 return bindings;
             }
         }
+        // The principal gets a token, so its name matches somebody. The registry may refuse a binding for peer roles,
+        // so that comes first.
         return bindings.stream()
-                .map(binding ->
-                        GrantAccessRequest.newBuilder().setBinding(binding).build())
+                .sorted(Comparator.comparing(binding -> !ServiceRules.limitsPeerRoles(binding)))
+                .map(binding -> GrantAccessRequest.newBuilder()
+                        .setBinding(binding)
+                        .setAllowUnknownSubject(true)
+                        .build())
                 .map(request -> session.call(AccessServiceGrpc.getGrantAccessMethod(), request, options())
                         .getBinding())
                 .toList();

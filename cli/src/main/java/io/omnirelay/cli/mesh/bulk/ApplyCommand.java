@@ -43,6 +43,6 @@ public final class ApplyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Action action = dryRun ? Action.PREVIEW_CHANGES : Action.APPLY_AND_PRINT_CHANGES;
-        return flags.apply(mesh, file, applyFlags.options(), action).exitCode();
+        return flags.apply(mesh, file, applyFlags, action).exitCode();
     }
 }

@@ -1,11 +1,9 @@
 package io.omnirelay.cli.mesh.bulk;
 
-import io.omnirelay.cli.adapters.Owner;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.ops.imports.ApplyOptions;
+import io.omnirelay.cli.ops.imports.Overrides;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,11 +22,10 @@ final class ApplyFlags {
     @Option(
             names = "--override",
             split = ",",
-            paramLabel = "OWNER",
-            description =
-                    "Also replace what these own: operator (states such as a cordon, and changes since the file was written), process (peers with a"
-                            + " lease, held shards), set (records of another set).")
-    List<String> overrides = List.of();
+            paramLabel = "CHECK:KIND/NAME",
+            description = Overrides.HELP + " process (peers with a lease, held shards), set (records of another set),"
+                    + " lockout and unknown-subject. Without a record, the first three apply to all.")
+    List<String> overrideTexts = List.of();
 
     ApplyOptions options() {
         if (set != null && !set.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
@@ -37,20 +34,13 @@ final class ApplyFlags {
                     set,
                     "1 to 63 letters, digits, dots, hyphens or underscores, starting with a letter or digit");
         }
-        ApplyOptions options = new ApplyOptions(
-                set == null ? "" : set,
-                prune,
-                overrides.stream().map(ApplyFlags::owner).collect(Collectors.toSet()));
-        if (set == null && (prune || options.overrides().contains(Owner.SET))) {
+        if (set == null && (prune || overrides().takesOverRecordsOfSets())) {
             throw OptionValues.requires(prune ? "--prune" : "--override set", "--set");
         }
-        return options;
+        return new ApplyOptions(set == null ? "" : set, prune);
     }
 
-    private static Owner owner(String name) {
-        return Stream.of(Owner.OPERATOR, Owner.PROCESS, Owner.SET)
-                .filter(owner -> owner.displayName().equals(name))
-                .findFirst()
-                .orElseThrow(() -> OptionValues.invalid("--override", name, "operator, process or set"));
+    Overrides overrides() {
+        return Overrides.parse(overrideTexts, true);
     }
 }

@@ -40,7 +40,7 @@ public final class DiffCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ApplyOptions options = applyFlags.options();
-        ImportSummary summary = flags.apply(mesh, file, options, Action.PREVIEW_CHANGES);
+        ImportSummary summary = flags.apply(mesh, file, applyFlags, Action.DIFF);
         int changes = summary.count(Outcome.CREATED) + summary.count(Outcome.CHANGED) + summary.count(Outcome.REMOVED);
         boolean differs = changes > 0 || (!options.hasSet() && summary.count(Outcome.SKIPPED) > 0);
         return summary.exitCode() != 0 ? summary.exitCode() : differs ? 1 : 0;

@@ -9,7 +9,6 @@ import io.omnirelay.transport.internal.formats.Mapping;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /** Formats the changes of an import, and the differences that an apply keeps, as diff-style text or as JSON. */
 final class ImportChanges {
@@ -23,23 +22,11 @@ final class ImportChanges {
         return MARKS.containsKey(result.outcome());
     }
 
-    /** Returns a line such as {@code + peer p-1}, followed by the changed fields of an existing record. */
+    /** Returns a line such as {@code + peer p-1}, followed by the fields that the record gets. */
     static String toText(ImportResult result) {
         StringBuilder text = new StringBuilder(MARKS.getOrDefault(result.outcome(), ""));
         text.append(result.noun()).append(' ').append(result.name()).append('\n');
-        for (Difference difference : result.differences()) {
-            String lines = difference.lineDiff();
-            if (lines.isEmpty()) {
-                appendFieldLine(text, '-', difference.field(), difference.before());
-                appendFieldLine(text, '+', difference.field(), difference.after());
-            } else {
-                text.append("    ~ ").append(difference.field()).append(":\n");
-                // Only line feeds end the lines of a diff.
-                Stream.of(lines.split("\n"))
-                        .skip(2)
-                        .forEach(line -> text.append("      ").append(line).append('\n'));
-            }
-        }
+        result.differences().get().forEach(difference -> text.append(difference.toText()));
         return text.toString();
     }
 
@@ -55,26 +42,13 @@ final class ImportChanges {
         return text.toString();
     }
 
-    private static void appendFieldLine(
-            StringBuilder text, char mark, String field, @org.jspecify.annotations.Nullable String value) {
-        if (value != null) {
-            text.append("    ")
-                    .append(mark)
-                    .append(' ')
-                    .append(field)
-                    .append(": ")
-                    .append(value)
-                    .append('\n');
-        }
-    }
-
     static String toJson(ImportResult result) {
         return JsonWriter.singleLine(Mapping.of("kind", result.noun())
                 .with("name", result.name())
                 .with("change", result.outcome().jsonKey())
                 .with(
                         "fields",
-                        result.differences().stream()
+                        result.differences().get().stream()
                                 .map(ImportChanges::toMapping)
                                 .toList()));
     }

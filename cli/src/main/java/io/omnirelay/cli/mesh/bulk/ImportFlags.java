@@ -10,6 +10,7 @@ import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.imports.ApplyOptions;
 import io.omnirelay.cli.ops.imports.ImportSummary;
+import io.omnirelay.cli.ops.imports.Overrides;
 import io.omnirelay.cli.ops.imports.Planner.OnExisting;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
@@ -55,9 +56,15 @@ final class ImportFlags {
 
     /** Whether an import changes the registry, and whether it prints each change besides the summary. */
     enum Action {
+        /** A preview that a credential which can only read gets too. */
+        DIFF,
         PREVIEW_CHANGES,
         APPLY_AND_PRINT_CHANGES,
-        APPLY
+        APPLY;
+
+        boolean isPreview() {
+            return this == DIFF || this == PREVIEW_CHANGES;
+        }
     }
 
     /**
@@ -72,17 +79,23 @@ final class ImportFlags {
             Supplier<Records> source,
             List<RecordAdapter> kinds,
             OnExisting onExisting,
-            boolean overridesOperator,
+            Overrides overrides,
             @Nullable ApplyOptions apply) {}
 
     ImportSummary run(MeshCommand mesh, String file, Supplier<Records> source, ImportMode mode, Action action) {
-        Job job = new Job(file, source, RecordAdapters.ALL, mode.onExisting(), mode.overridesOperator(), null);
+        Job job = new Job(file, source, RecordAdapters.ALL, mode.onExisting(), mode.overrides(), null);
         return run(mesh, job, mode.dryRun ? Action.PREVIEW_CHANGES : action);
     }
 
-    ImportSummary apply(MeshCommand mesh, RecordsFile file, ApplyOptions apply, Action action) {
+    ImportSummary apply(MeshCommand mesh, RecordsFile file, ApplyFlags apply, Action action) {
+        ApplyOptions options = apply.options();
         Job job = new Job(
-                file.describe(), () -> file.open(mesh.streams()), file.kinds(), OnExisting.UPDATE, false, apply);
+                file.describe(),
+                () -> file.open(mesh.streams()),
+                file.kinds(),
+                OnExisting.UPDATE,
+                apply.overrides(),
+                options);
         return run(mesh, job, action);
     }
 

@@ -60,7 +60,7 @@ final class ImportJob {
     }
 
     ImportSummary run(ImportFlags.Job job, MutationOptions options, String id, int concurrency) {
-        RecordClient client = new RecordClient(session);
+        RecordClient client = new RecordClient(session, action == Action.DIFF);
         ApplyOptions apply = job.apply();
         NamedSet set = apply == null || !apply.hasSet()
                 ? null
@@ -86,15 +86,20 @@ final class ImportJob {
         Planner planner = new Planner(
                 client,
                 job.onExisting(),
-                apply == null ? new WriteRules(balanced, job.overridesOperator()) : new ApplyRules(apply, balanced),
+                apply == null
+                        ? new WriteRules(balanced, job.overrides())
+                        : new ApplyRules(apply, balanced, job.overrides()),
                 options.getChangeTicket());
         try (Plan plan = new Plan()) {
             plan.compute(client, planner, records, set, options, concurrency, this::add);
             if (set != null) {
                 set.check(plan);
             }
-            if (action == Action.PREVIEW_CHANGES) {
+            if (action.isPreview()) {
                 plan.preview(this::add);
+                if (client.hasSkippedRights()) {
+                    summary.markRightsUnchecked();
+                }
                 report.finish(summary, id, true);
             } else if (apply != null && summary.exitCode() != 0) {
                 summary.addNotTried(plan.size());
@@ -158,7 +163,7 @@ final class ImportJob {
     /** Warns if a peer's role is not usable as a service name, or if an automatic failover could not work. */
     private void printNotes() {
         roles.forEach(role -> RoleNotes.print(session.client(), role, streams::note));
-        if (action != Action.PREVIEW_CHANGES) {
+        if (!action.isPreview()) {
             FailoverChecks.note(session, automaticClusters, streams::note);
         }
     }

@@ -1,9 +1,9 @@
 package io.omnirelay.cli.mesh.bulk;
 
-import io.omnirelay.cli.adapters.Owner;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.ops.imports.Overrides;
 import io.omnirelay.cli.ops.imports.Planner.OnExisting;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 import picocli.CommandLine.Option;
 
 /**
@@ -24,16 +24,13 @@ final class ImportMode {
 
     @Option(
             names = "--override",
-            paramLabel = "OWNER",
-            description = "operator: also undo what someone has changed or revoked since the file was written.")
-    @Nullable
-    String override;
+            split = ",",
+            paramLabel = "CHECK:KIND/NAME",
+            description = Overrides.HELP + " lockout and unknown-subject. Without a record, operator applies to all.")
+    List<String> overrideTexts = List.of();
 
-    boolean overridesOperator() {
-        if (override != null && !override.equals(Owner.OPERATOR.displayName())) {
-            throw OptionValues.invalid("--override", override, "operator");
-        }
-        return override != null;
+    Overrides overrides() {
+        return Overrides.parse(overrideTexts, false);
     }
 
     OnExisting onExisting() {

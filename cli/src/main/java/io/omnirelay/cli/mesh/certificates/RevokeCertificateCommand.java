@@ -64,12 +64,16 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
     @Nullable
     String batch;
 
+    @Option(names = "--allow-lockout", description = "Proceed even if no administrator would remain.")
+    boolean allowLockout;
+
     @Mixin
     MutationFlags flags;
 
     @Override
     public Integer call() {
-        RevokeCertificatesRequest request = buildRequest();
+        RevokeCertificatesRequest request =
+                buildRequest().toBuilder().setAllowLockout(allowLockout).build();
         MeshCommand mesh = bootstrap.mesh;
         if (serial == null) {
             BulkChange.countAndAnnounce(mesh, this::countAffected);

@@ -68,7 +68,7 @@ public final class CopyCommand implements Callable<Integer> {
             if (plan.isGiven()) {
                 documents.release(content, plan.plan(), flags);
             } else {
-                documents.write(ConfigAdapter.putRequest(content), documents.findExisting(name), flags);
+                documents.write(ConfigAdapter.putRequest(content), documents.findExisting(name), flags.options());
             }
         }
         return 0;

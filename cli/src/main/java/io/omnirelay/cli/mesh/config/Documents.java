@@ -16,6 +16,7 @@ import io.meshkit.v1.GetConfigVersionRequest;
 import io.meshkit.v1.GetConfigVersionResponse;
 import io.meshkit.v1.ListConfigHistoryRequest;
 import io.meshkit.v1.ListConfigHistoryResponse;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.PutConfigRequest;
 import io.omnirelay.cli.adapters.ConfigAdapter;
@@ -70,11 +71,19 @@ record Documents(MeshCommand mesh, Session session) {
     /** Returns the current document, or null if there is none or the caller may not read it. */
     @Nullable
     ConfigDocument findExisting(String name) {
+        return readIfAllowed(name).filter(ConfigDocument::hasMeta).orElse(null);
+    }
+
+    /** Returns the current document, or the default instance if there is none. Empty if the caller may not read it. */
+    Optional<ConfigDocument> readIfAllowed(String name) {
         try {
-            return session.client().config().get(name);
+            return Optional.of(session.client().config().get(name));
         } catch (RegistryException e) {
-            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.FORBIDDEN) {
-                return null;
+            if (e.code() == ErrorCode.NOT_FOUND) {
+                return Optional.of(ConfigDocument.getDefaultInstance());
+            }
+            if (e.code() == ErrorCode.FORBIDDEN) {
+                return Optional.empty();
             }
             throw e;
         }
@@ -82,11 +91,11 @@ record Documents(MeshCommand mesh, Session session) {
 
     /** Writes the content and prints the result. For a dry run or an approval request, also prints a diff. */
     ConfigMutationResponse write(
-            PutConfigRequest.Builder request, @Nullable ConfigDocument existing, MutationFlags flags) {
+            PutConfigRequest.Builder request, @Nullable ConfigDocument existing, MutationOptions options) {
         var method = ConfigServiceGrpc.getPutConfigMethod();
-        ConfigMutationResponse response = session.call(method, request.build(), flags.options());
+        ConfigMutationResponse response = session.call(method, request.build(), options);
         mesh.printMutation(method, response);
-        printPreview(existing, response.getConfig(), flags);
+        printPreview(existing, response.getConfig(), options);
         return response;
     }
 
@@ -98,7 +107,7 @@ record Documents(MeshCommand mesh, Session session) {
         ConfigDocument record = response.getConfig();
         printRelease(response);
         if (ConfigReleases.isRunning(record.getRelease())) {
-            printPreview(record, ConfigReleases.candidate(record), flags);
+            printPreview(record, ConfigReleases.candidate(record), flags.options());
             if (!flags.changesNothing()) {
                 mesh.streams()
                         .note("the registry carries out the release; follow it with: omnirelay mesh config status "
@@ -127,9 +136,11 @@ record Documents(MeshCommand mesh, Session session) {
         });
     }
 
-    private void printPreview(@Nullable ConfigDocument existing, ConfigDocument newDocument, MutationFlags flags) {
+    private void printPreview(@Nullable ConfigDocument existing, ConfigDocument newDocument, MutationOptions options) {
         Streams streams = mesh.streams();
-        if (flags.changesNothing() && mesh.global().format() == Format.TABLE && streams.rows() != Streams.Rows.NAMES) {
+        if ((options.getDryRun() || options.getRequestApproval())
+                && mesh.global().format() == Format.TABLE
+                && streams.rows() != Streams.Rows.NAMES) {
             UnifiedDiff.print(
                     UnifiedDiff.diff(
                             existing == null ? "/dev/null" : label(existing),

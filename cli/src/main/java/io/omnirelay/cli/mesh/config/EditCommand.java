@@ -108,19 +108,17 @@ public final class EditCommand implements Callable<Integer> {
                             + (isUnchanged ? "unchanged" : "empty"));
             return;
         }
-        if (flags.ifMatch.isEmpty()) {
-            flags.ifMatch = Long.toString(original.getMeta().getModRevision());
-        }
+        flags.requireUnchanged(original.getMeta());
         ConfigDocument editedDocument =
                 ConfigContent.parse(name, ConfigContent.formatName(original), file.toString(), text);
         String approval = documents
-                .write(ConfigAdapter.putRequest(editedDocument), original, flags)
+                .write(ConfigAdapter.putRequest(editedDocument), original, flags.options())
                 .getResult()
                 .getApprovalId();
         // A dry run or an approval request does not save the edit, so the file is kept.
         if (flags.changesNothing()) {
             streams.note("to save the edit, run this with the same --reason and --ticket: " + putCommandLine(file)
-                    + " --if-match " + ShellWord.quote(flags.ifMatch)
+                    + " --if-match " + ShellWord.quote(flags.ifMatch.replace("\"", ""))
                     + (approval.isEmpty() ? "" : " --approval " + approval));
         } else {
             Files.delete(file);

@@ -1,9 +1,15 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.adapters.ConfigAdapter;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MutationFlags;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,6 +32,10 @@ import picocli.CommandLine.ParentCommand;
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class PutCommand implements Callable<Integer> {
+    private static final int ATTEMPTS_MAX = 20;
+    private static final Set<ErrorCode> CONFLICT_CODES =
+            EnumSet.of(ErrorCode.REVISION_MISMATCH, ErrorCode.ALREADY_EXISTS, ErrorCode.NOT_FOUND);
+
     @ParentCommand
     ConfigCommand config;
 
@@ -59,14 +69,35 @@ public final class PutCommand implements Callable<Integer> {
         LocalFile local = LocalFile.read(file, format, config.mesh.streams());
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
-            ConfigDocument existing = documents.findExisting(name);
+            for (int attempt = 1; !put(documents, local, attempt < ATTEMPTS_MAX); attempt++) {}
+        }
+        return 0;
+    }
+
+    /** Returns false if the format came from a version that was replaced meanwhile, and another attempt may follow. */
+    private boolean put(Documents documents, LocalFile local, boolean mayRetry) {
+        Optional<ConfigDocument> read = documents.readIfAllowed(name);
+        ConfigDocument existing = read.filter(ConfigDocument::hasMeta).orElse(null);
+        boolean dependsOnRead = format == null && flags.ifMatch.isEmpty() && read.isPresent();
+        MutationOptions options = flags.options();
+        if (dependsOnRead) {
+            options = existing == null
+                    ? options.toBuilder().setIfNoneMatch("*").build()
+                    : flags.optionsIfUnchanged(existing.getMeta());
+        }
+        try {
             documents.write(
                     ConfigAdapter.putRequest(local.parse(name, existing))
                             .putAllSetLabels(labels.labelsToSet())
                             .addAllRemoveLabels(labels.labelsToRemove()),
                     existing,
-                    flags);
+                    options);
+            return true;
+        } catch (RegistryException e) {
+            if (dependsOnRead && mayRetry && CONFLICT_CODES.contains(e.code())) {
+                return false;
+            }
+            throw e;
         }
-        return 0;
     }
 }

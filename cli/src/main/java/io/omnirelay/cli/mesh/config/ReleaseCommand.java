@@ -50,15 +50,13 @@ public final class ReleaseCommand implements Callable<Integer> {
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
             ConfigDocument record = documents.readCurrent(name);
-            if (local != null) {
-                documents.release(local.parse(name, record), plan.plan(), flags);
-            } else if (ConfigReleases.isRunning(record.getRelease()) && plan.isGiven()) {
-                // Without this, the candidate of a release that was aborted a moment ago would be released again.
-                flags.ifMatch =
-                        flags.ifMatch.isEmpty() ? Long.toString(record.getMeta().getModRevision()) : flags.ifMatch;
+            boolean isRunning = ConfigReleases.isRunning(record.getRelease());
+            // Without this, the candidate of a release that was aborted a moment ago would be released again.
+            flags.requireUnchanged(record.getMeta());
+            if (local != null || (isRunning && plan.isGiven())) {
                 documents.release(
-                        ConfigReleases.candidate(record),
-                        plan.applyTo(record.getRelease().getPlan()),
+                        local == null ? ConfigReleases.candidate(record) : local.parse(name, record),
+                        isRunning ? plan.applyTo(record.getRelease().getPlan()) : plan.plan(),
                         flags);
             } else {
                 throw OptionValues.missing(

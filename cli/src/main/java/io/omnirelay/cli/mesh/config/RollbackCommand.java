@@ -91,6 +91,8 @@ public final class RollbackCommand implements Callable<Integer> {
                         .note("revision " + requestedNumber + " is version " + versionNumber + "; for version "
                                 + requestedNumber + ", use --to-version " + requestedNumber);
             }
+            // The labels come from the old version only if the document does not exist.
+            flags.createsOnly = existing == null && flags.ifMatch.isEmpty();
             restore(documents, oldDocument, existing);
         }
         return 0;
@@ -139,7 +141,7 @@ public final class RollbackCommand implements Callable<Integer> {
                         .putAllSetLabels(
                                 existing == null ? oldDocument.getMeta().getLabelsMap() : Map.of()),
                 existing,
-                flags);
+                flags.options());
     }
 
     private ConfigDocument readRevision(Documents documents, long revision) {

@@ -12,7 +12,16 @@ final class ActionPolicyDescriptor extends RecordDescriptor<ActionPolicy> {
 
         verb("list", PolicyServiceGrpc::getListActionPoliciesMethod, "Lists policies in order of id.");
         verb("get", PolicyServiceGrpc::getGetActionPolicyMethod, "Shows one policy.");
-        verb("put", PolicyServiceGrpc::getPutActionPolicyMethod);
+        verb("put", PolicyServiceGrpc::getPutActionPolicyMethod)
+                .with(
+                        new FieldOption(
+                                "--allow-lockout",
+                                "allow_lockout",
+                                "Proceed even if the policy covers calls that applications send automatically, or if no administrator could remove it."))
+                .with(new FieldOption(
+                        "--allow-unknown-subject",
+                        "allow_unknown_subject",
+                        "Proceed even if an approver seems to match no user."));
         confirmed("delete", "delete", PolicyServiceGrpc::getDeleteActionPolicyMethod, "Deletes a policy.");
 
         filter("--rpc RPC", "verb", "Only policies that apply to this RPC, for example DrainPeer.");

@@ -13,7 +13,12 @@ final class BindingDescriptor extends RecordDescriptor<Binding> {
 
         verb("list", AccessServiceGrpc::getListBindingsMethod, "Lists bindings in order of id.");
         verb("get", AccessServiceGrpc::getGetBindingMethod, "Shows one binding.");
-        verb("put", AccessServiceGrpc::getGrantAccessMethod).with(new FieldOption("--force", "force", FORCE_HELP));
+        verb("put", AccessServiceGrpc::getGrantAccessMethod)
+                .with(new FieldOption("--force", "force", FORCE_HELP))
+                .with(new FieldOption(
+                        "--allow-unknown-subject",
+                        "allow_unknown_subject",
+                        "Proceed even if the principal or group seems to match no user."));
         confirmed(
                         "delete",
                         "revoke",

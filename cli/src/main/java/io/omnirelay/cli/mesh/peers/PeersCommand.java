@@ -284,9 +284,10 @@ public final class PeersCommand {
                     flags);
         }
         try (Session session = mesh.session()) {
-            List<String> ids = FleetResume.select(session, selector, force, mesh.streams());
+            List<Peer> drained = FleetResume.select(session, selector, force, mesh.streams());
+            List<String> ids = drained.stream().map(Peer::getId).toList();
             confirmSelected("resume", selector, ids, flags);
-            List<Peer> peers = FleetResume.run(session, ids, flags.options());
+            List<Peer> peers = FleetResume.run(session, drained, flags.options());
             if (!flags.dryRun) {
                 print(peers);
             } else if (!ids.isEmpty()) {

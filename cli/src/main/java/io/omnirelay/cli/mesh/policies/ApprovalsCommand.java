@@ -2,8 +2,10 @@ package io.omnirelay.cli.mesh.policies;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ApprovalReview;
 import io.meshkit.v1.ApprovalServiceGrpc;
 import io.meshkit.v1.ReviewApprovalsRequest;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
@@ -28,23 +30,30 @@ public final class ApprovalsCommand {
 
     @Command(
             description = {
-                "Shows what a request would change now, and whether you may approve it.",
+                "Shows a diff of what a request would change, and whether you may approve it.",
                 "Unlike get, it also works with access to only some records."
             })
     int review(@Parameters(paramLabel = "ID", description = "The approval's id.") String id) {
-        return mesh.show(
-                ApprovalServiceGrpc.getReviewApprovalsMethod(),
-                ReviewApprovalsRequest.newBuilder()
-                        .setSearch(id)
-                        .setWithChanges(true)
-                        .build(),
-                response -> response.getReviewsList().stream()
-                        .filter(review -> review.getApproval().getId().equals(id))
-                        .findFirst()
-                        .orElseThrow(
-                                () -> RegistryException.of(
-                                        ErrorCode.NOT_FOUND,
-                                        "there is no open approval request " + id + " that you may see",
-                                        "Check the id with the requester. It may have been used or rejected, or have expired.")));
+        try (Session session = mesh.session()) {
+            ReviewApprovalsRequest request = ReviewApprovalsRequest.newBuilder()
+                    .setSearch(id)
+                    .setWithChanges(true)
+                    .build();
+            ApprovalReview review =
+                    session
+                            .visible()
+                            .call(ApprovalServiceGrpc.getReviewApprovalsMethod(), request)
+                            .getReviewsList()
+                            .stream()
+                            .filter(each -> each.getApproval().getId().equals(id))
+                            .findFirst()
+                            .orElseThrow(
+                                    () -> RegistryException.of(
+                                            ErrorCode.NOT_FOUND,
+                                            "there is no open approval request " + id + " that you may see",
+                                            "Check the id with the requester. It may have been used or rejected, or have expired."));
+            mesh.print(review, () -> mesh.streams().out().print(ReviewText.of(review)));
+        }
+        return 0;
     }
 }

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.policies;
 
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ActionPolicy;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
@@ -9,10 +8,8 @@ import io.omnirelay.cli.mesh.RecordName;
 import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /**
  * {@code omnirelay mesh policies}: manages action policies, which make the registry reject certain RPCs unless the
@@ -28,27 +25,12 @@ public final class PoliciesCommand {
     @Command(
             description = "Creates or replaces a policy. It refuses to reset settings that are not specified, unless"
                     + " --replace is set.")
-    int put(
-            @Mixin RecordName name,
-            @Option(
-                            names = "--allow-lockout",
-                            description =
-                                    "Proceed even if the policy covers calls that applications send automatically.")
-                    boolean allowLockout,
-            @Mixin RecordWrite write,
-            @Mixin MutationFlags flags) {
+    int put(@Mixin RecordName name, @Mixin RecordWrite write, @Mixin MutationFlags flags) {
         try (Session session = name.mesh().session()) {
             ActionPolicy policy = write.prepare(session, name.setIn(ActionPolicy.newBuilder()), _ -> {}, flags)
                     .build();
             if (policy.getVerbsCount() == 0) {
                 throw OptionValues.missing("--rpc", "at least one RPC, for example DrainPeer, Delete* or *");
-            }
-            List<String> applicationCalls = ApplicationCalls.coveredBy(policy);
-            if (!applicationCalls.isEmpty() && !allowLockout) {
-                throw RegistryException.precondition(
-                        "this policy can lock applications out, because it covers calls that they send automatically: "
-                                + String.join(", ", applicationCalls),
-                        "List only other RPCs with --rpc, or add --allow-lockout.");
             }
             write.send(session, policy);
         }

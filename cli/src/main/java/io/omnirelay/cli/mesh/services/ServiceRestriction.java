@@ -2,10 +2,8 @@ package io.omnirelay.cli.mesh.services;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
-import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Service;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.tables.ServiceTexts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,14 +53,6 @@ public final class ServiceRestriction {
             service.clearClusters().addAllClusters(clusters);
         }
         return service.build();
-    }
-
-    /** Returns options that make a read-modify-write fail if the record's etag has changed. */
-    public static MutationOptions ifUnchanged(MutationFlags flags, String etag) {
-        MutationOptions options = flags.options();
-        return options.getIfMatch().isEmpty()
-                ? options.toBuilder().setIfMatch(etag).build()
-                : options;
     }
 
     /**

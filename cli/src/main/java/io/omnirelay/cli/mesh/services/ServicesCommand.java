@@ -302,7 +302,11 @@ public final class ServicesCommand {
                     .setService(restriction.applyTo(current.getService()))
                     .build();
             mesh.printMutation(
-                    method, session.call(method, request, ServiceRestriction.ifUnchanged(flags, current.getEtag())));
+                    method,
+                    session.call(
+                            method,
+                            request,
+                            flags.optionsIfUnchanged(current.getService().getMeta())));
         }
         return 0;
     }

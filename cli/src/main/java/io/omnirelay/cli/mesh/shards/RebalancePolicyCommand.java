@@ -9,7 +9,6 @@ import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
-import io.omnirelay.cli.mesh.services.ServiceRestriction;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,7 +61,10 @@ public final class RebalancePolicyCommand {
             mesh().printMutation(
                             method,
                             session.call(
-                                    method, request, ServiceRestriction.ifUnchanged(flags, currentResponse.getEtag())));
+                                    method,
+                                    request,
+                                    flags.optionsIfUnchanged(
+                                            currentResponse.getRebalancePolicy().getMeta())));
         }
         return 0;
     }

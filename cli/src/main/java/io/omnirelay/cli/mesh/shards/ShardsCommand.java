@@ -257,6 +257,7 @@ public final class ShardsCommand {
                         "To have it served, run: omnirelay mesh shards set-status " + id.namespace + " " + id.shard
                                 + " active");
             }
+            flags.requireUnchanged(shard.getMeta());
         }
         // This changes nothing if the shard is not quarantined.
         return setStatus(id, "active", new EpochFlag(), flags);

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.ops.drain;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
@@ -16,14 +17,14 @@ public final class FleetResume {
     private FleetResume() {}
 
     /**
-     * Returns the ids of the matching peers that a drain with this selector, or a wider one, took out of service. A
+     * Returns the matching peers that a drain with this selector, or a wider one, took out of service. A
      * quarantine is not lifted.
      *
      * @param force whether to include the peers that were drained in another way
      */
-    public static List<String> select(Session session, String selector, boolean force, Streams streams) {
+    public static List<Peer> select(Session session, String selector, boolean force, Streams streams) {
         FleetSelector parsed = FleetSelector.parse(selector);
-        List<String> ids = new ArrayList<>();
+        List<Peer> peers = new ArrayList<>();
         List<String> otherIds = new ArrayList<>();
         for (Peer peer : parsed.requirePeers(session)) {
             String drainSelector = peer.getDrain().getSelectedBy();
@@ -31,12 +32,15 @@ public final class FleetResume {
                 streams.note("skipped " + peer.getId() + ", which is quarantined");
             } else if (peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINING
                     || peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
-                (force || (!drainSelector.isEmpty() && parsed.narrows(drainSelector)) ? ids : otherIds)
-                        .add(peer.getId());
+                if (force || (!drainSelector.isEmpty() && parsed.narrows(drainSelector))) {
+                    peers.add(peer);
+                } else {
+                    otherIds.add(peer.getId());
+                }
             }
         }
         if (!otherIds.isEmpty()) {
-            if (ids.isEmpty()) {
+            if (peers.isEmpty()) {
                 throw RegistryException.precondition(
                         "no peer was resumed, because these are not recorded as drained with " + selector + ": "
                                 + String.join(", ", otherIds),
@@ -44,15 +48,21 @@ public final class FleetResume {
             }
             streams.note("skipped, because another drain took them out of service: " + String.join(", ", otherIds));
         }
-        return ids;
+        return peers;
     }
 
-    /** Resumes the peers, and returns them as they are afterwards. */
-    public static List<Peer> run(Session session, List<String> ids, MutationOptions options) {
+    /** Resumes the peers unless they have changed, and returns them as they are afterwards. */
+    public static List<Peer> run(Session session, List<Peer> peers, MutationOptions options) {
         try {
-            return ids.stream()
-                    .map(id -> ResumePeerRequest.newBuilder().setId(id).build())
-                    .map(request -> session.call(PeerServiceGrpc.getResumePeerMethod(), request, options)
+            return peers.stream()
+                    .map(peer -> session.call(
+                                    PeerServiceGrpc.getResumePeerMethod(),
+                                    ResumePeerRequest.newBuilder()
+                                            .setId(peer.getId())
+                                            .build(),
+                                    options.toBuilder()
+                                            .setIfMatch(Etags.etagOf(peer.getMeta()))
+                                            .build())
                             .getPeer())
                     .toList();
         } catch (RegistryException e) {

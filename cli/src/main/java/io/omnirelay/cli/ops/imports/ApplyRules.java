@@ -3,6 +3,8 @@ package io.omnirelay.cli.ops.imports;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.v1.FileMode;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Shard;
 import io.omnirelay.cli.adapters.FieldOwners;
@@ -21,8 +23,8 @@ public final class ApplyRules extends WriteRules {
     /** The peers of the files that were not created, because they belong to processes. */
     private final Set<String> absentPeers = ConcurrentHashMap.newKeySet();
 
-    public ApplyRules(ApplyOptions options, Set<String> autoBalancedNamespaces) {
-        super(autoBalancedNamespaces, options.overrides().contains(Owner.OPERATOR));
+    public ApplyRules(ApplyOptions options, Set<String> autoBalancedNamespaces, Overrides overrides) {
+        super(autoBalancedNamespaces, overrides);
         this.options = options;
     }
 
@@ -31,19 +33,24 @@ public final class ApplyRules extends WriteRules {
     }
 
     @Override
-    boolean keepsDeleted(RecordAdapter adapter) {
-        return keepsChanges(adapter);
-    }
-
-    /** A set corrects whatever differs from its files, but never gives back rights that were taken away. */
-    @Override
-    boolean keepsChanges(RecordAdapter adapter) {
-        return !overridesOperator && (!hasSet() || adapter.kind().affectsAccess());
+    FileMode fileMode() {
+        return hasSet() ? FileMode.FILE_MODE_SET : FileMode.FILE_MODE_APPLY;
     }
 
     @Override
-    boolean mayCreate(Message record) {
-        return options.mayWrite(FieldOwners.ofRecord(record));
+    boolean mayCreate(RecordAdapter adapter, Message record) {
+        return mayWrite(FieldOwners.ofRecord(record), adapter, RecordKinds.nameOf(record));
+    }
+
+    /** Returns true if a file's value replaces the stored one in a field of this owner. */
+    private boolean mayWrite(Owner owner, RecordAdapter adapter, String name) {
+        return switch (owner) {
+            case FILE -> true;
+            case PROCESS -> overrides.lifts(Overrides.Check.PROCESS, adapter, name);
+            case OPERATOR -> !hasSet() || overrides.lifts(Overrides.Check.OPERATOR, adapter, name);
+            // Overriding a set takes over its records, but never replaces its inventory.
+            case SET -> false;
+        };
     }
 
     @Override
@@ -75,7 +82,7 @@ public final class ApplyRules extends WriteRules {
         boolean hasProcess = FieldOwners.isHeld(storedRecord)
                 || (fileRecord instanceof Shard shard
                         && (autoBalancedNamespaces.contains(shard.getNamespace()) || refersToAbsentPeer(shard)));
-        Message record = FieldOwners.withSet(fileRecord, setFor(fileRecord, current, recordOwner));
+        Message record = FieldOwners.withSet(fileRecord, setFor(adapter, fileRecord, current, recordOwner));
         Message normalized = adapter.normalized(record, current, autoBalancedNamespaces);
 
         if (record.equals(current)) {
@@ -83,6 +90,7 @@ public final class ApplyRules extends WriteRules {
         }
         Message.Builder desired = normalized.toBuilder();
         List<Kept> kept = new ArrayList<>();
+        String name = RecordKinds.nameOf(record);
         for (FieldDescriptor field : record.getDescriptorForType().getFields()) {
             Owner owner = FieldOwners.ofField(field, recordOwner, hasProcess);
             if (owner == Owner.FILE) {
@@ -90,9 +98,9 @@ public final class ApplyRules extends WriteRules {
             }
             boolean isOmittedState = FieldOwners.isState(field) && !record.hasField(field);
             boolean undoesAction = owner == Owner.OPERATOR
-                    && !overridesOperator
+                    && !overrides.lifts(Overrides.Check.OPERATOR, adapter, name)
                     && differences(field, current, normalized).stream().anyMatch(ApplyRules::undoesAction);
-            if (!options.mayWrite(owner) || undoesAction || (isOmittedState && hasSet())) {
+            if (!mayWrite(owner, adapter, name) || undoesAction || (isOmittedState && hasSet())) {
                 copy(field, current, desired);
             }
             if (!isOmittedState) {
@@ -104,17 +112,18 @@ public final class ApplyRules extends WriteRules {
     }
 
     /** Returns the set to which the record should belong, or "". A plain apply does not take it out of its set. */
-    private String setFor(Message fileRecord, Message current, Owner recordOwner) {
+    private String setFor(RecordAdapter adapter, Message fileRecord, Message current, Owner recordOwner) {
         String storedSet = FieldOwners.setOf(current);
         if (!hasSet() || recordOwner != Owner.FILE) {
             return FieldOwners.setOf(fileRecord).isEmpty() ? storedSet : FieldOwners.setOf(fileRecord);
         }
+        String name = RecordKinds.nameOf(fileRecord);
         if (!storedSet.isEmpty()
                 && !storedSet.equals(options.set())
-                && !options.overrides().contains(Owner.SET)) {
+                && !overrides.lifts(Overrides.Check.SET, adapter, name)) {
             throw RegistryException.precondition(
-                    "the record belongs to the set " + storedSet
-                            + "; remove it from these files, or take it over with --override set",
+                    "the record belongs to the set " + storedSet + "; remove it from these files, or take it over with "
+                            + Overrides.optionFor(Overrides.Check.SET, adapter, name),
                     "");
         }
         return options.set();

@@ -26,7 +26,8 @@ record Change(
         @Nullable Supplier<Message> file,
         @Nullable Supplier<Message> stored,
         @Nullable Supplier<Message> desired,
-        List<Kept> kept) {
+        List<Kept> kept,
+        WriteRules rules) {
 
     enum Phase {
         WRITE,
@@ -36,13 +37,28 @@ record Change(
     }
 
     /**
-     * The requests of a change that are sent together.
+     * The requests of one phase of a change that are sent together.
      *
-     * @param round how often the step was moved behind the others, because it needs one of them
+     * @param round the registry's place for the step in the order of the plan
+     * @param from the first of the phase's requests; they are divided if one has to wait for another record
+     * @param to the end of the requests, exclusive
      */
-    record Step(Change change, Phase phase, int round) {
+    record Step(Change change, Phase phase, int round, int from, int to) {
+        Step(Change change, Phase phase) {
+            this(change, phase, 0, 0, Integer.MAX_VALUE);
+        }
+
         List<Message> requests() {
-            return change.requests(phase);
+            return change.requests(phase).stream()
+                    .limit(to)
+                    .skip(from)
+                    .map(request -> change.rules.mark(request, change.kind, change.name))
+                    .toList();
+        }
+
+        /** Returns true if an earlier step has begun the change. */
+        boolean isFollowUp() {
+            return phase == Phase.SET_STATE || from > 0;
         }
 
         /** Steps are sent at the same time only with others of their group. */
@@ -63,7 +79,7 @@ record Change(
         List<Phase> phases = desired == null
                 ? List.of(Phase.REMOVE)
                 : requests(Phase.SET_STATE).isEmpty() ? List.of(Phase.WRITE) : List.of(Phase.WRITE, Phase.SET_STATE);
-        return phases.stream().map(phase -> new Step(this, phase, 0));
+        return phases.stream().map(phase -> new Step(this, phase));
     }
 
     private List<Message> requests(Phase phase) {
@@ -97,25 +113,23 @@ record Change(
         return stored == null ? List.of() : kind.references(stored.get());
     }
 
-    List<Difference> differences() {
-        return stored == null || desired == null
+    private List<Difference> differences() {
+        return desired == null
                 ? List.of()
-                : Difference.between(kind.withoutServerFields(stored.get()), desired.get());
+                : Difference.between(
+                        stored == null ? kind.recordNamed(name) : kind.withoutServerFields(stored.get()),
+                        desired.get());
     }
 
     ImportResult result(Outcome outcome) {
-        return new ImportResult(
-                kind, name, outcome, null, outcome == Outcome.CHANGED ? differences() : List.of(), kept);
+        return new ImportResult(kind, name, outcome, null, this::differences, kept);
     }
 
     ImportResult failed(ErrorDetail error) {
+        String message = (desired == null ? "cannot prune it: " : "")
+                + error.getMessage()
+                + Overrides.adviceFor(error, kind, name);
         return ImportResult.failed(
-                kind,
-                name,
-                desired == null
-                        ? error.toBuilder()
-                                .setMessage("cannot prune it: " + error.getMessage())
-                                .build()
-                        : error);
+                kind, name, error.toBuilder().setMessage(message).build());
     }
 }

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -42,8 +43,22 @@ public record Difference(
                 .toList();
     }
 
+    /** Returns indented lines with the old and the new value, or with the lines that differ in a text. */
+    public String toText() {
+        String lines = lineDiff();
+        if (lines.isEmpty()) {
+            return (before == null ? "" : "    - " + field + ": " + before + "\n")
+                    + (after == null ? "" : "    + " + field + ": " + after + "\n");
+        }
+        // Only line feeds end the lines of a diff.
+        return Stream.of(lines.split("\n"))
+                .skip(2)
+                .map(line -> "      " + line + "\n")
+                .collect(Collectors.joining("", "    ~ " + field + ":\n", ""));
+    }
+
     /** Returns a unified diff if both values are texts and one has several lines, and otherwise "". */
-    public String lineDiff() {
+    private String lineDiff() {
         String oldText = text(before);
         String newText = text(after);
         return oldText != null && newText != null && (oldText.contains("\n") || newText.contains("\n"))

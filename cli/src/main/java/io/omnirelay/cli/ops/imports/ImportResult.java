@@ -6,13 +6,14 @@ import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.ops.imports.WriteRules.Kept;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of importing one record of a file with {@code mesh import}.
  *
  * @param failure the error if the outcome is FAILED, and otherwise null
- * @param differences the fields in which the registry's record and the file's differ; empty for a new record
+ * @param differences computes the fields that are changed, or those that a new record has
  * @param kept the differences that an apply leaves, because the file does not own them
  */
 public record ImportResult(
@@ -20,7 +21,7 @@ public record ImportResult(
         String name,
         Outcome outcome,
         @Nullable ErrorDetail failure,
-        List<Difference> differences,
+        Supplier<List<Difference>> differences,
         List<Kept> kept) {
 
     /** What can happen to a record. */
@@ -48,7 +49,7 @@ public record ImportResult(
     }
 
     static ImportResult failed(RecordAdapter kind, String name, ErrorDetail error) {
-        return new ImportResult(kind, name, Outcome.FAILED, error, List.of(), List.of());
+        return new ImportResult(kind, name, Outcome.FAILED, error, List::of, List.of());
     }
 
     boolean hasCode(ErrorCode code) {

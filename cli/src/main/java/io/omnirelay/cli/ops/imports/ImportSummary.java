@@ -26,6 +26,7 @@ public final class ImportSummary {
     private final Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
     private final List<ImportResult> failures = new ArrayList<>();
     private final Records records;
+    private boolean areRightsUnchecked;
 
     /** @param records tells the file and line of a record that has failed */
     public ImportSummary(Records records) {
@@ -47,6 +48,10 @@ public final class ImportSummary {
     /** Counts records that were never sent, because the import ended early. */
     public synchronized void addNotTried(int records) {
         counts.merge(Outcome.NOT_TRIED, records, Integer::sum);
+    }
+
+    public synchronized void markRightsUnchecked() {
+        areRightsUnchecked = true;
     }
 
     public synchronized int total() {
@@ -95,6 +100,9 @@ public final class ImportSummary {
                     .append(failures.size() - FAILURES_SHOWN_MAX)
                     .append(" more");
         }
+        if (areRightsUnchecked) {
+            text.append("\nThe rights to apply this were not checked, because this credential can only read.");
+        }
         return text.toString();
     }
 
@@ -108,6 +116,9 @@ public final class ImportSummary {
         Mapping json = Mapping.of("importId", importId).with("dryRun", dryRun);
         for (Outcome outcome : Outcome.values()) {
             json.put(outcome.jsonKey(), count(outcome));
+        }
+        if (areRightsUnchecked) {
+            json.put("rightsUnchecked", true);
         }
         return json.withUnlessEmpty(
                         "changes", changes.stream().map(JsonWriter::raw).toList())

@@ -122,7 +122,7 @@ public final class NamedSet {
     }
 
     /** Returns the removals of the records that have left the files, each before those that its record refers to. */
-    List<Change> removals(Function<RecordAdapter, StoredRecords> storedRecords) {
+    List<Change> removals(Function<RecordAdapter, StoredRecords> storedRecords, WriteRules rules) {
         if (departedCount() > 0) {
             notes.accept((departedCount() == 1 ? "1 record has" : departedCount() + " records have")
                     + " left the files of the set " + apply.set()
@@ -134,7 +134,7 @@ public final class NamedSet {
             for (String name : namesToPrune(kind)) {
                 StoredRecords stored = storedRecords.apply(kind);
                 if (isMember(kind, name, stored)) {
-                    remaining.add(new Change(kind, name, null, stored.get(name), null, List.of()));
+                    remaining.add(new Change(kind, name, null, stored.get(name), null, List.of(), rules));
                 } else {
                     settle(kind, name);
                 }

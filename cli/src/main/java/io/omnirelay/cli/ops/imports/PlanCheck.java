@@ -4,25 +4,24 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.ShardsInOtherParts;
+import io.meshkit.v1.SimulateMutationsRequest;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.meshkit.v1.SimulatedMutation;
 import io.omnirelay.cli.adapters.RecordAdapters;
-import io.omnirelay.cli.adapters.Reference;
-import io.omnirelay.cli.ops.imports.Change.Phase;
 import io.omnirelay.cli.ops.imports.Change.Step;
 import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
- * Asks the registry which steps of a plan it would refuse. A plan that does not fit into one request is simulated in
- * parts, each of which repeats the earlier steps that its own depend on. Not thread-safe.
+ * Asks the registry in which order to send the steps of a plan, and which it would refuse. A plan that does not fit into
+ * one request is sent in parts. Not thread-safe.
  */
 final class PlanCheck {
     /** Leaves room below the default limit on requests. It is halved whenever a node finds a part too large. */
@@ -30,136 +29,134 @@ final class PlanCheck {
 
     private final RecordClient client;
     private final MutationOptions options;
+    private final List<Step> steps;
     private final Map<String, Long> addedRecords = new TreeMap<>();
+    private final Map<String, Long> removedShards = new HashMap<>();
 
-    PlanCheck(RecordClient client, MutationOptions options, List<Change> changes) {
+    /** The shards that the parts so far would create, by namespace. */
+    private final Map<String, Long> createdShards = new HashMap<>();
+
+    private final List<Step> ordered = new ArrayList<>();
+    private final Map<Change, ErrorDetail> refusals = new LinkedHashMap<>();
+
+    PlanCheck(RecordClient client, MutationOptions options, List<Step> steps) {
         this.client = client;
         this.options = options;
-        for (Change change : changes) {
-            if (change.outcome() != Outcome.CHANGED) {
+        this.steps = steps;
+        for (Step step : steps) {
+            Change change = step.change();
+            if (!step.isFollowUp() && change.outcome() != Outcome.CHANGED) {
                 addedRecords.merge(
                         change.kind().kind().name(), change.outcome() == Outcome.CREATED ? 1L : -1L, Long::sum);
             }
+            countShard(step, Outcome.REMOVED, removedShards);
+        }
+    }
+
+    private static void countShard(Step step, Outcome outcome, Map<String, Long> countsByNamespace) {
+        Change change = step.change();
+        if (change.kind() == RecordAdapters.SHARD && change.outcome() == outcome) {
+            countsByNamespace.merge(change.kind().kind().namespace(change.name()), 1L, Long::sum);
         }
     }
 
     /**
-     * Returns the errors of the refused steps.
+     * Returns the steps in the order in which to send them.
      *
      * @throws RegistryException LIMIT_EXCEEDED if the registry has no room for all new records
      */
-    Map<Step, ErrorDetail> simulate(List<Step> steps) {
-        Map<Step, ErrorDetail> refusals = new HashMap<>();
-        Dependencies dependencies = new Dependencies(steps);
-        for (int from = 0, to; from < steps.size(); from = to) {
-            TreeMap<Integer, List<SimulatedMutation>> part = new TreeMap<>();
-            to = fill(part, steps, from, dependencies);
+    List<Step> order() {
+        PlanParts parts = new PlanParts(steps);
+        for (int from = 0; from < steps.size(); ) {
+            PlanParts.Part part = parts.beginningAt(from, partBytesMax);
             SimulateMutationsResponse response;
             try {
-                response = client.simulate(
-                        part.values().stream().flatMap(List::stream).toList(), addedRecords, options);
+                response = client.simulate(requestFor(part), options);
             } catch (RegistryException e) {
                 if (e.code() != ErrorCode.LIMIT_EXCEEDED) {
                     throw e;
                 }
-                if (to - from == 1) {
-                    refusals.put(steps.get(from), e.detail());
+                if (part.to() - from == 1) {
+                    refusals.putIfAbsent(steps.get(from++).change(), e.detail());
                 } else {
                     partBytesMax /= 2;
-                    to = from;
                 }
                 continue;
             }
-            if (response.hasExceededLimit()) {
-                throw RegistryException.of(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "nothing was changed: " + response.getExceededLimit().getMessage(),
-                        response.getExceededLimit().getHint());
-            }
-            int position = 0;
-            for (Map.Entry<Integer, List<SimulatedMutation>> entry : part.entrySet()) {
-                for (int end = position + entry.getValue().size(); position < end; position++) {
-                    if (entry.getKey() >= from && response.containsRefusals(position)) {
-                        refusals.putIfAbsent(steps.get(entry.getKey()), response.getRefusalsOrThrow(position));
-                    }
-                }
-            }
+            read(part, response);
+            from = part.to();
         }
+        ordered.sort(Comparator.comparingInt(Step::round));
+        return ordered;
+    }
+
+    /** Returns the first error of each change that would be refused. */
+    Map<Change, ErrorDetail> refusals() {
         return refusals;
     }
 
-    /** Adds steps, by their position in the plan, while they fit. Returns the position of the first that is left. */
-    private int fill(
-            Map<Integer, List<SimulatedMutation>> part, List<Step> steps, int from, Dependencies dependencies) {
-        long bytes = 0;
-        for (int next = from; next < steps.size(); next++) {
-            Map<Integer, List<SimulatedMutation>> added = new HashMap<>();
-            for (Deque<Integer> needed = new ArrayDeque<>(List.of(next)); !needed.isEmpty(); ) {
-                int position = needed.remove();
-                if (!part.containsKey(position) && !added.containsKey(position)) {
-                    List<SimulatedMutation> mutations = steps.get(position).requests().stream()
-                            .map(RecordClient::simulated)
-                            .toList();
-                    added.put(position, mutations);
-                    bytes += mutations.stream()
-                            .mapToInt(mutation -> mutation.getSerializedSize() + 4)
-                            .sum();
-                    if (from > 0) {
-                        dependencies.of(position).forEach(needed::add);
-                    }
-                }
+    private SimulateMutationsRequest.Builder requestFor(PlanParts.Part part) {
+        SimulateMutationsRequest.Builder request =
+                SimulateMutationsRequest.newBuilder().setChooseOrder(true).putAllAddedRecords(addedRecords);
+        Map<String, Long> created = new HashMap<>();
+        Map<String, Long> removed = new HashMap<>();
+        part.mutations().forEach((position, mutations) -> {
+            request.addAllMutations(mutations);
+            countShard(steps.get(position), Outcome.CREATED, created);
+            countShard(steps.get(position), Outcome.REMOVED, removed);
+        });
+        for (String namespace : created.keySet()) {
+            ShardsInOtherParts others = ShardsInOtherParts.newBuilder()
+                    .setCreated(createdShards.getOrDefault(namespace, 0L))
+                    .setRemoved(removedShards.getOrDefault(namespace, 0L) - removed.getOrDefault(namespace, 0L))
+                    .build();
+            if (!others.equals(ShardsInOtherParts.getDefaultInstance())) {
+                request.putOtherParts(namespace, others);
             }
-            if (bytes > partBytesMax && next > from) {
-                return next;
-            }
-            part.putAll(added);
         }
-        return steps.size();
+        return request;
     }
 
-    /** Finds the earlier steps that can decide whether a step is accepted. */
-    private static final class Dependencies {
-        private final List<Step> steps;
-        private final Map<Reference, List<Integer>> byRecord = new HashMap<>();
-        private final Map<Reference, List<Integer>> byOldReference = new HashMap<>();
-        private final List<Integer> policies = new ArrayList<>();
+    private void read(PlanParts.Part part, SimulateMutationsResponse response) {
+        if (response.hasExceededLimit()) {
+            throw RegistryException.of(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "nothing was changed: " + response.getExceededLimit().getMessage(),
+                    response.getExceededLimit().getHint());
+        }
+        if (response.getRoundsCount()
+                != part.mutations().values().stream().mapToInt(List::size).sum()) {
+            throw RegistryException.precondition(
+                    "nothing was changed, because the node is too old to check the plan",
+                    "Upgrade the servers. Until then, use the omnirelay of their version.");
+        }
+        int first = 0;
+        for (Map.Entry<Integer, List<SimulatedMutation>> entry :
+                part.mutations().entrySet()) {
+            int count = entry.getValue().size();
+            if (entry.getKey() >= part.from() && entry.getKey() < part.to()) {
+                read(steps.get(entry.getKey()), response, first, count);
+            }
+            first += count;
+        }
+    }
 
-        Dependencies(List<Step> steps) {
-            this.steps = steps;
-            for (int i = 0; i < steps.size(); i++) {
-                Change change = steps.get(i).change();
-                if (change.kind() == RecordAdapters.POLICY) {
-                    policies.add(i);
-                } else if (change.kind() != RecordAdapters.SHARD) {
-                    byRecord.computeIfAbsent(change.reference(), unused -> new ArrayList<>())
-                            .add(i);
-                }
-                for (Reference reference : change.oldReferences()) {
-                    byOldReference
-                            .computeIfAbsent(reference, unused -> new ArrayList<>())
-                            .add(i);
-                }
+    /** Reads the answers for the step's mutations, which begin at this index of the request. */
+    private void read(Step step, SimulateMutationsResponse response, int first, int count) {
+        if (count == 0) {
+            ordered.add(step);
+        }
+        for (int from = 0, i = 0; i < count; i++) {
+            if (response.containsRefusals(first + i)) {
+                refusals.putIfAbsent(step.change(), response.getRefusalsOrThrow(first + i));
+                return;
+            }
+            int round = response.getRounds(first + i);
+            if (i + 1 == count || response.getRounds(first + i + 1) != round) {
+                ordered.add(new Step(step.change(), step.phase(), round, from, i + 1));
+                from = i + 1;
             }
         }
-
-        Stream<Integer> of(int position) {
-            Step step = steps.get(position);
-            Change change = step.change();
-            List<Reference> records = new ArrayList<>(change.newReferences());
-            records.add(change.reference());
-            if (change.kind() == RecordAdapters.SHARD) {
-                records.add(
-                        new Reference(RecordAdapters.QUOTA.kind(), change.name().split("/", 2)[0]));
-                records.add(new Reference(RecordAdapters.QUOTA.kind(), "*"));
-            }
-            List<Integer> referrers = step.phase() == Phase.WRITE
-                    ? List.of()
-                    : byOldReference.getOrDefault(change.reference(), List.of());
-            return Stream.concat(
-                            Stream.of(policies, referrers),
-                            records.stream().map(record -> byRecord.getOrDefault(record, List.of())))
-                    .flatMap(List::stream)
-                    .filter(earlier -> earlier < position);
-        }
+        countShard(step, Outcome.CREATED, createdShards);
     }
 }

@@ -3,6 +3,7 @@ package io.omnirelay.cli.ops.imports;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.decisions.LaterDecisions;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.MutationOptions;
@@ -109,8 +110,7 @@ public final class PlanRun {
         InFlight calls = new InFlight();
         for (Step step : steps) {
             Change change = step.change();
-            if (step.phase() == Phase.SET_STATE
-                    && (failed.contains(change.reference()) || finished.contains(change.reference()))) {
+            if (step.isFollowUp() && (failed.contains(change.reference()) || finished.contains(change.reference()))) {
                 continue;
             }
             List<Message> requests = step.requests();
@@ -142,8 +142,7 @@ public final class PlanRun {
         Change change = step.change();
         Supplier<Message> stored = change.stored();
         // A decision holds only for the version that was read, which may be minutes old.
-        String etag =
-                stored != null && step.phase() != Phase.SET_STATE ? Etags.etagOf(RecordAdapter.meta(stored.get())) : "";
+        String etag = stored != null && !step.isFollowUp() ? Etags.etagOf(RecordAdapter.meta(stored.get())) : "";
         CompletableFuture<?> chain = CompletableFuture.completedFuture(null);
         for (Message request : requests) {
             MutationOptions requestOptions = optionsOf(request, etag, idSuffix);
@@ -157,10 +156,7 @@ public final class PlanRun {
             if (file == null && code == ErrorCode.NOT_FOUND) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
-            return file != null
-                            && step.phase() == Phase.WRITE
-                            && CONFLICT_CODES.contains(code)
-                            && attempt < ATTEMPTS_MAX
+            return file != null && !step.isFollowUp() && CONFLICT_CODES.contains(code) && attempt < ATTEMPTS_MAX
                     ? planner.decideAgain(change.kind(), file.get())
                             .thenCompose(decision -> sendAgain(change, decision, idSuffix, attempt + 1))
                     : CompletableFuture.failedFuture(failure);
@@ -175,7 +171,7 @@ public final class PlanRun {
             return CompletableFuture.completedFuture(Optional.ofNullable(decision.result()));
         }
         return send(
-                        new Step(change, Phase.WRITE, 0),
+                        new Step(change, Phase.WRITE),
                         change.steps().flatMap(step -> step.requests().stream()).toList(),
                         idSuffix,
                         attempt)
@@ -184,7 +180,7 @@ public final class PlanRun {
 
     private MutationOptions optionsOf(Message request, String etag, String idSuffix) {
         MessageDigest digest = Sha256.newDigest();
-        // The registry rejects a request id that is reused with another precondition.
+        // A change that was decided again for a newer version is another mutation.
         for (String part : List.of(importId, request.getDescriptorForType().getFullName(), etag)) {
             digest.update(part.getBytes(StandardCharsets.UTF_8));
             digest.update((byte) 0);
@@ -194,7 +190,7 @@ public final class PlanRun {
                 .mergeFrom(Requests.options(request))
                 .setIfMatch(etag)
                 .setRequestId(
-                        LaterChanges.REQUEST_ID_PREFIX + HexFormat.of().formatHex(digest.digest(), 0, 16) + idSuffix)
+                        LaterDecisions.REQUEST_ID_PREFIX + HexFormat.of().formatHex(digest.digest(), 0, 16) + idSuffix)
                 .build();
     }
 
@@ -215,7 +211,7 @@ public final class PlanRun {
         if (result.outcome() == Outcome.FAILED || result.outcome() == Outcome.NOT_TRIED) {
             failed.add(step.change().reference());
         }
-        if (step.phase() != Phase.SET_STATE) {
+        if (!step.isFollowUp()) {
             onResult.accept(result);
         } else if (result.outcome() == Outcome.FAILED) {
             summary.forget(step.change().outcome());

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
-import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordMeta;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.file.Records;
@@ -16,7 +15,6 @@ import io.omnirelay.cli.output.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,73 +46,61 @@ public final class Planner {
         this.changeTicket = changeTicket;
     }
 
+    WriteRules rules() {
+        return rules;
+    }
+
     /** Returns the changes in the order of the files, and reports the other records. */
     List<Change> changes(
             Records records,
             Function<RecordAdapter, StoredRecords> storedRecords,
             Spool spool,
-            int concurrency,
             Consumer<ImportResult> onResult) {
         List<Change> changes = new ArrayList<>();
-        InFlight calls = new InFlight();
         records.forEach((kind, record) -> {
-            calls.awaitFewerThan(InFlight.limit(record, concurrency));
-            Supplier<Message> stored = storedRecords.apply(kind).get(RecordKinds.nameOf(record));
-            calls.add(decide(kind, record, stored, spool::keep), call -> {
-                Decision decision = RecordClient.await(call);
-                if (decision.change() != null) {
-                    changes.add(decision.change());
-                } else {
-                    onResult.accept(Objects.requireNonNull(decision.result()));
-                }
-            });
+            Decision decision =
+                    decide(kind, record, storedRecords.apply(kind).get(RecordKinds.nameOf(record)), spool::keep);
+            if (decision.change() != null) {
+                changes.add(decision.change());
+            } else {
+                onResult.accept(Objects.requireNonNull(decision.result()));
+            }
             return true;
         });
-        calls.awaitAll();
         return changes;
     }
 
     /** Decides again, because the record has changed since it was read. */
     CompletableFuture<Decision> decideAgain(RecordAdapter kind, Message record) {
         return client.get(kind, record)
-                .thenCompose(stored -> decide(kind, record, () -> stored, message -> () -> message));
+                .thenApply(stored -> decide(kind, record, () -> stored, message -> () -> message));
     }
 
-    /** @param keep is called before this method returns */
-    private CompletableFuture<Decision> decide(
+    private Decision decide(
             RecordAdapter kind,
             Message record,
             @Nullable Supplier<Message> stored,
             Function<Message, Supplier<Message>> keep) {
         String name = RecordKinds.nameOf(record);
-        Decision decision;
         try {
-            decision = stored == null
+            return stored == null
                     ? forMissing(kind, name, record, keep)
                     : forExisting(kind, name, record, stored, keep);
         } catch (RegistryException e) {
-            decision = new Decision(null, ImportResult.failed(kind, name, e.detail()));
+            return new Decision(null, ImportResult.failed(kind, name, e.detail()));
         }
-        Change change = decision.change();
-        if (change == null || !(stored == null ? rules.keepsDeleted(kind) : rules.keepsChanges(kind))) {
-            return CompletableFuture.completedFuture(decision);
-        }
-        CompletableFuture<Optional<ErrorDetail>> objection = stored == null
-                ? LaterChanges.checkNotDeleted(client, kind, record)
-                : LaterChanges.checkNotReverted(client, kind, record, change.differences());
-        return objection.thenApply(error -> error.map(detail -> new Decision(null, change.failed(detail)))
-                .orElseGet(() -> new Decision(change, null)));
     }
 
     private Decision forMissing(
             RecordAdapter kind, String name, Message record, Function<Message, Supplier<Message>> keep) {
-        if (!rules.mayCreate(record)) {
+        if (!rules.mayCreate(kind, record)) {
             return unchanged(kind, name, Outcome.SKIPPED, rules.skipCreation(record));
         }
         Supplier<Message> file = keep.apply(record);
         Message created = rules.forCreation(record);
         return new Decision(
-                new Change(kind, name, file, null, created.equals(record) ? file : keep.apply(created), List.of()),
+                new Change(
+                        kind, name, file, null, created.equals(record) ? file : keep.apply(created), List.of(), rules),
                 null);
     }
 
@@ -142,12 +128,13 @@ public final class Planner {
             case SKIP -> unchanged(kind, name, Outcome.SKIPPED, target.kept());
             case UPDATE ->
                 new Decision(
-                        new Change(kind, name, keep.apply(record), stored, keep.apply(desired), target.kept()), null);
+                        new Change(kind, name, keep.apply(record), stored, keep.apply(desired), target.kept(), rules),
+                        null);
         };
     }
 
     private static Decision unchanged(RecordAdapter kind, String name, Outcome outcome, List<Kept> kept) {
-        return new Decision(null, new ImportResult(kind, name, outcome, null, List.of(), kept));
+        return new Decision(null, new ImportResult(kind, name, outcome, null, List::of, kept));
     }
 
     /** Compares the records as an export would write them, without unknown fields and invalid legacy values. */

@@ -11,13 +11,8 @@ import io.meshkit.api.RegistryServices;
 import io.meshkit.api.internal.ListResponses;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.rpc.Requests;
-import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ErrorDetail;
-import io.meshkit.v1.ListAuditRequest;
-import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
@@ -64,7 +59,16 @@ public final class RecordClient {
     private final VisibleReads visibleReads;
     private final Supplier<CallerRights> rights;
 
+    private final boolean allowsReadOnly;
+    private volatile boolean hasSkippedRights;
+
     public RecordClient(Session session) {
+        this(session, false);
+    }
+
+    /** @param allowsReadOnly whether a credential that can only read gets simulations without a check of its rights */
+    public RecordClient(Session session, boolean allowsReadOnly) {
+        this.allowsReadOnly = allowsReadOnly;
         this.client = session.client();
         this.settings = session.settings();
         this.visibleReads = session.visible();
@@ -103,26 +107,6 @@ public final class RecordClient {
         return (Message) response.getField(adapter.recordField(response));
     }
 
-    /** Fetches the newest audit entries of the record, newest first; none if the caller may not read them. */
-    CompletableFuture<List<AuditEntry>> history(RecordAdapter adapter, Message record, int entriesMax) {
-        if (!rights.get().mayCall(AuditServiceGrpc.getListAuditMethod(), adapter.kind())) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        ListAuditRequest request = ListAuditRequest.newBuilder()
-                .setRead(VISIBLE_ONLY)
-                .setPage(PageRequest.newBuilder().setSize(entriesMax))
-                .setKind(adapter.kind().name())
-                .setName(RecordKinds.nameOf(record))
-                .setDescending(true)
-                .build();
-        return client.callAsync(AuditServiceGrpc.getListAuditMethod(), request, settings)
-                .thenApply(ListAuditResponse::getEntriesList)
-                // The registry refuses to look up a name that no record can have, and will refuse that record too.
-                .exceptionallyCompose(failure -> detail(failure).getCode().equals(ErrorCode.INVALID_REQUEST.name())
-                        ? CompletableFuture.completedFuture(List.of())
-                        : CompletableFuture.failedFuture(failure));
-    }
-
     /** Sends a mutation with these options. */
     CompletableFuture<Message> send(Message request, MutationOptions options) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("options");
@@ -137,14 +121,20 @@ public final class RecordClient {
     }
 
     /** Asks what the registry would refuse. */
-    SimulateMutationsResponse simulate(
-            List<SimulatedMutation> mutations, Map<String, Long> addedRecords, MutationOptions options) {
-        return (SimulateMutationsResponse) await(call(SimulateMutationsRequest.newBuilder()
-                .addAllMutations(mutations)
-                .putAllAddedRecords(addedRecords)
-                .setReason(options.getReason())
+    SimulateMutationsResponse simulate(SimulateMutationsRequest.Builder request, MutationOptions options) {
+        var response = (SimulateMutationsResponse) await(call(request.setReason(options.getReason())
                 .setChangeTicket(options.getChangeTicket())
+                .setAllowReadOnly(allowsReadOnly)
                 .build()));
+        if (response.getRightsUnchecked()) {
+            hasSkippedRights = true;
+        }
+        return response;
+    }
+
+    /** Returns true if a simulation has not checked the caller's rights. */
+    public boolean hasSkippedRights() {
+        return hasSkippedRights;
     }
 
     /** Waits for a call, and throws its {@link RegistryException}. */

@@ -10,13 +10,13 @@ import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.SimulateMutationsRequest;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -117,10 +117,10 @@ final class SetInventory {
     void checkWrite(List<Message> earlier) {
         try {
             SimulateMutationsResponse response = client.simulate(
-                    Stream.concat(earlier.stream(), Stream.of(writeRequest()))
-                            .map(RecordClient::simulated)
-                            .toList(),
-                    Map.of(),
+                    SimulateMutationsRequest.newBuilder()
+                            .addAllMutations(Stream.concat(earlier.stream(), Stream.of(writeRequest()))
+                                    .map(RecordClient::simulated)
+                                    .toList()),
                     options);
             if (response.containsRefusals(earlier.size())) {
                 throw new RegistryException(response.getRefusalsOrThrow(earlier.size()));

@@ -1,6 +1,9 @@
 package io.omnirelay.cli.ops.imports;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.v1.FileMode;
+import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.adapters.Owner;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import java.util.List;
@@ -12,7 +15,7 @@ import java.util.Set;
  */
 public sealed class WriteRules permits ApplyRules {
     final Set<String> autoBalancedNamespaces;
-    final boolean overridesOperator;
+    final Overrides overrides;
 
     /**
      * What an existing record should become.
@@ -26,26 +29,25 @@ public sealed class WriteRules permits ApplyRules {
     /** A difference that is not applied, because the field has another owner than the file. */
     public record Kept(Owner owner, Difference difference) {}
 
-    /**
-     * @param autoBalancedNamespaces the namespaces in which the registry assigns owners, so that shards keep theirs
-     * @param overridesOperator whether the file may undo what someone has decided since it was written
-     */
-    public WriteRules(Set<String> autoBalancedNamespaces, boolean overridesOperator) {
-        this.overridesOperator = overridesOperator;
+    /** @param autoBalancedNamespaces the namespaces in which the registry assigns owners, so that shards keep theirs */
+    public WriteRules(Set<String> autoBalancedNamespaces, Overrides overrides) {
+        this.overrides = overrides;
         this.autoBalancedNamespaces = autoBalancedNamespaces;
     }
 
-    /** Returns true if a record that someone has deleted is refused. An import exists to add records, but not rights. */
-    boolean keepsDeleted(RecordAdapter adapter) {
-        return !overridesOperator && adapter.kind().affectsAccess();
+    /** Tells the registry which later decisions to protect. */
+    FileMode fileMode() {
+        return FileMode.FILE_MODE_IMPORT;
     }
 
-    /** Returns true if an update that takes back someone's change is refused. */
-    boolean keepsChanges(RecordAdapter adapter) {
-        return !overridesOperator;
+    /** Marks the request as one from a file, with the overrides of its record. */
+    final Message mark(Message request, RecordAdapter adapter, String name) {
+        MutationOptions options =
+                Requests.options(request).toBuilder().setFileMode(fileMode()).build();
+        return overrides.applyTo(Requests.withOptions(request, options), adapter, name);
     }
 
-    boolean mayCreate(Message record) {
+    boolean mayCreate(RecordAdapter adapter, Message record) {
         return true;
     }
 
