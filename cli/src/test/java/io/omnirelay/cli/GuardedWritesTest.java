@@ -184,6 +184,29 @@ class GuardedWritesTest extends GrantedCredentials {
     }
 
     @Test
+    void commandThatDerivesFromARead_isReplayedAfterOtherChanges() throws IOException {
+        Files.writeString(state.resolve("one.yaml"), "a: 1");
+        Files.writeString(state.resolve("two.yaml"), "a: 2");
+        assertThat(run(admin, "config put retried -f " + state.resolve("one.yaml"))
+                        .exitCode())
+                .isZero();
+        List<String> commands = List.of(
+                "services put retried --retries 2 --request-id put",
+                "services update retried --retries 1 --request-id update",
+                "config release retried -f " + state.resolve("two.yaml") + " --request-id release");
+        commands.forEach(command -> assertThat(run(admin, command).out()).contains(": changed"));
+        assertThat(run(admin, "services update retried --description other").exitCode())
+                .isZero();
+
+        for (String command : commands) {
+            Cli.Result repeated = run(admin, command + " -o jsonpath={.result.replayed}");
+            assertThat(repeated.out().strip()).as("%s: %s", command, repeated).isEqualTo("true");
+        }
+        assertThat(run(admin, "services get retried").out()).contains("other");
+        assertThat(run(admin, "config abort retried").exitCode()).isZero();
+    }
+
+    @Test
     void diff_ofAReader_showsThePlanOfItsOwnRecords() throws IOException {
         grant("reviewer", "--as reader --config shop-*");
         String change = "config: [{name: shop-dev, document: {limit: 7}}]";

@@ -361,7 +361,7 @@ public final class MeshCommand {
             streams.out()
                     .println("Another person must approve it with: omnirelay mesh approvals approve " + approval
                             + System.lineSeparator() + "Then repeat the command with --approval " + approval
-                            + " in place of --request-approval.");
+                            + " in place of --request-approval, and with a new request id if it has one.");
         }
         for (PolicyRequirement requirement : result.getRequirementsList()) {
             streams.out()

@@ -6,6 +6,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.Shard;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
@@ -17,6 +18,7 @@ import io.omnirelay.cli.ops.imports.Difference;
 import io.omnirelay.cli.ops.imports.RecordClient;
 import io.omnirelay.transport.json.MessageFields;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +124,7 @@ public final class RecordWrite extends RecordArguments {
         if (isCreateOnly() || replace || RecordKinds.nameOf(fresh.build()).isEmpty()) {
             return fresh;
         }
-        Message stored = find(session, adapter, fresh.build());
+        Message stored = find(session, adapter, fresh.build(), flags);
         if (stored == null) {
             // A limited credential is not told whether the record exists, and must not replace one unseen.
             flags.createsOnly = flags.ifMatch.isEmpty();
@@ -143,7 +145,11 @@ public final class RecordWrite extends RecordArguments {
         return merged;
     }
 
-    private @Nullable Message find(Session session, RecordAdapter adapter, Message name) {
+    private @Nullable Message find(Session session, RecordAdapter adapter, Message name, MutationFlags flags) {
+        Optional<RecordChange> earlier = FirstAttempt.find(session, flags, group.kind(), RecordKinds.nameOf(name));
+        if (earlier.isPresent()) {
+            return earlier.get().hasBefore() ? RecordKinds.unwrap(earlier.get().getBefore()) : null;
+        }
         try {
             return new RecordClient(session).fetch(adapter, name);
         } catch (RegistryException e) {

@@ -129,6 +129,20 @@ class ApplyPlanTest extends ApplyFixture {
     }
 
     @Test
+    void advisedOverride_undoesTheFieldsThatItsErrorNames_andKeepsACordon() {
+        String records = "peers: [{id: a}]";
+        piped("apply", records);
+        mesh("peers label a x=1");
+        mesh("peers label a y=1");
+        mesh("peers cordon a");
+
+        assertThat(refused("apply", records, ErrorCode.PRECONDITION_FAILED).out())
+                .contains("meta.labels.x, meta.labels.y were changed", "--override decision:peer/a");
+        assertThat(piped("apply --override decision:peer/a", records).out()).contains("1 changed");
+        assertThat(mesh("export")).contains("cordoned").doesNotContain("labels");
+    }
+
+    @Test
     void override_liftsOneCheck_forTheRecordThatItNames() {
         String records =
                 "peers: [{id: a}, {id: b}]\npolicies: [{id: all, verbs: [RegisterWorker], requireReason: true}]";
@@ -136,10 +150,10 @@ class ApplyPlanTest extends ApplyFixture {
         mesh("peers delete a --yes");
         mesh("peers delete b --yes");
 
-        assertThat(refused("apply --override operator:peer/a", records, ErrorCode.PRECONDITION_FAILED)
+        assertThat(refused("apply --override decision:peer/a", records, ErrorCode.PRECONDITION_FAILED)
                         .out())
-                .contains("--override operator:peer/b", "--override lockout:policy/all")
-                .doesNotContain("operator:peer/a");
+                .contains("--override decision:peer/b", "--override lockout:policy/all")
+                .doesNotContain("decision:peer/a");
         assertThat(refused("apply --override operator", records, ErrorCode.PRECONDITION_FAILED)
                         .out())
                 .contains("1 failed");

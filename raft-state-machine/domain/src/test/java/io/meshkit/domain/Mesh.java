@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.meshkit.domain.access.AccessEndKind;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.Topology;
@@ -153,6 +154,8 @@ public final class Mesh {
                 region,
                 RejoinRegionRequest.newBuilder()
                         .setLostRecords(state(region).getLostRecords())
+                        .setDiscardEndedAccess(
+                                !AccessEndKind.ACCESS_END.all(store(region)).isEmpty())
                         .build());
     }
 

@@ -93,7 +93,13 @@ final class PrincipalAccess {
             for (Binding block : blocks) {
                 RevokeAccessRequest request =
                         RevokeAccessRequest.newBuilder().setId(block.getId()).build();
-                mesh.printMutation(method, session.call(method, request, flags.optionsIfUnchanged(block.getMeta())));
+                var response = session.call(method, request, flags.optionsIfUnchanged(block.getMeta()));
+                mesh.print(response, () -> {
+                    mesh.streams()
+                            .out()
+                            .println(principal + ": " + MeshCommand.outcome("unblocked", response.getResult()));
+                    MeshCommand.printRequirements(response.getResult(), mesh.streams());
+                });
             }
         }
         return 0;

@@ -208,6 +208,14 @@ public final class TeamCommand implements Callable<Integer> {
             }
             RecordGroup.BINDINGS.table().print(rights, streams);
             IsolationChecks.noteOpenServices(session, templates, streams::note);
+        } catch (RegistryException e) {
+            if (!e.detail().getField().equals("options.approvalId")) {
+                throw e;
+            }
+            throw new RegistryException(e.detail().toBuilder()
+                    .setHint("An approval is for one change, so use omnirelay mesh access bindings create and tokens"
+                            + " create, each with --request-approval.")
+                    .build());
         }
         return 0;
     }

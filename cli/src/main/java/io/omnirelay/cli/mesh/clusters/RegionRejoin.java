@@ -43,6 +43,11 @@ final class RegionRejoin {
             description = "Rejoin even if the region's history no longer contains all lost changes.")
     boolean allowIncomplete;
 
+    @Option(
+            names = "--discard-ended-access",
+            description = "Rejoin even if a lost change has ended a principal's access. End it at the primary first.")
+    boolean discardEndedAccess;
+
     /**
      * Rejoins the region, and waits until it has caught up.
      *
@@ -55,6 +60,7 @@ final class RegionRejoin {
         // The request repeats the number of changes that will be discarded, as a confirmation.
         RejoinRegionRequest request = RejoinRegionRequest.newBuilder()
                 .setLostRecords(regionState.getLostRecords())
+                .setDiscardEndedAccess(discardEndedAccess)
                 .build();
         // INVALIDATED is the role of a former primary that was replaced by a forced failover.
         if (regionState.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {

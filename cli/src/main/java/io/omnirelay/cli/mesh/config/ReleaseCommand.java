@@ -4,6 +4,7 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.v1.ConfigDocument;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.FirstAttempt;
 import io.omnirelay.cli.mesh.MutationFlags;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,9 @@ public final class ReleaseCommand implements Callable<Integer> {
         LocalFile local = file == null ? null : LocalFile.read(file, null, config.mesh.streams());
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
-            ConfigDocument record = documents.readCurrent(name);
+            ConfigDocument record = FirstAttempt.find(session, flags, "config", name)
+                    .map(change -> change.getBefore().getConfig())
+                    .orElseGet(() -> documents.readCurrent(name));
             boolean isRunning = ConfigReleases.isRunning(record.getRelease());
             // Without this, the candidate of a release that was aborted a moment ago would be released again.
             flags.requireUnchanged(record.getMeta());

@@ -17,12 +17,13 @@ import java.util.stream.Stream;
 
 /** The values of {@code --override}. Each lifts one check for the records that it names, as in {@code operator:peer/a}. */
 public final class Overrides {
-    public static final String HELP = "Lift one check for a record, as in operator:peer/gw-1; a final * matches any"
-            + " suffix. The checks are operator (states such as a cordon, and changes since the file was written),";
+    public static final String HELP = "Lift one check for a record, as in decision:peer/gw-1; a final * matches any"
+            + " suffix. The checks are decision (changes since the file was written), operator (also states such as a cordon),";
 
     /** A check, and the fields of a request or an error that stand for it. */
     enum Check {
-        OPERATOR(List.of(LaterDecisions.OVERRIDE_FIELD)),
+        DECISION(List.of(LaterDecisions.OVERRIDE_FIELD)),
+        OPERATOR(List.of()),
         PROCESS(List.of()),
         SET(List.of()),
         LOCKOUT(List.of("allowLockout", "force")),
@@ -55,8 +56,9 @@ public final class Overrides {
 
     /** Parses the values of {@code apply}, or of {@code import}, which knows neither processes nor sets. */
     public static Overrides parse(List<String> texts, boolean isApply) {
-        List<Check> checks =
-                isApply ? List.of(Check.values()) : List.of(Check.OPERATOR, Check.LOCKOUT, Check.UNKNOWN_SUBJECT);
+        List<Check> checks = isApply
+                ? List.of(Check.values())
+                : List.of(Check.DECISION, Check.OPERATOR, Check.LOCKOUT, Check.UNKNOWN_SUBJECT);
         return new Overrides(texts.stream().map(text -> parse(text, checks)).toList());
     }
 
@@ -116,10 +118,11 @@ public final class Overrides {
                     .filter(check -> lifts(check, kind, name))
                     .ifPresent(_ -> builder.setField(field, true));
         }
+        // An operator's state is always a later decision too.
         return Requests.withOptions(
                 builder.build(),
                 Requests.options(request).toBuilder()
-                        .setUndoDecision(lifts(Check.OPERATOR, kind, name))
+                        .setUndoDecision(lifts(Check.DECISION, kind, name) || lifts(Check.OPERATOR, kind, name))
                         .build());
     }
 

@@ -182,7 +182,8 @@ final class SetInventory {
     private static RegistryException inventoryFailed(String document, RegistryException cause) {
         String hint = switch (cause.code()) {
             case FORBIDDEN ->
-                "The credential must be allowed to read and write this config document, also by the policies in the files.";
+                "The credential must be allowed to read and write this config document. No policy, stored or in the"
+                        + " files, may require an approval for it.";
             case LIMIT_EXCEEDED -> "If the document is too large, split the records into several sets.";
             default -> cause.detail().getHint();
         };

@@ -2,14 +2,19 @@ package io.meshkit.domain.access;
 
 import static io.meshkit.domain.access.TokenKind.TOKEN;
 
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessToken;
+import io.meshkit.v1.Binding;
 import io.meshkit.v1.Credential;
+import io.meshkit.v1.Replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +32,30 @@ public record Administrator(String principal, List<String> groups, long untilMs)
      * @param present a caller that is authenticating now, or null
      */
     public static List<Administrator> findAll(StoreView view, long nowMs, @Nullable Caller present) {
+        return find(view, nowMs, present, _ -> true, _ -> true);
+    }
+
+    /** Returns those whose binding and credential are also valid in the other regions. */
+    public static List<Administrator> findInAllRegions(StoreView view, long nowMs, Caller present) {
+        Replication replication = Topology.of(view).record();
+        return find(
+                view,
+                nowMs,
+                present,
+                binding -> BindingKind.BINDING.isReplicated(replication.getScope(), binding.getId()),
+                // The tokens of an access file do not expire, and are not shared.
+                token -> replication.getCredentialsShared() && token.hasExpiresAt());
+    }
+
+    private static List<Administrator> find(
+            StoreView view,
+            long nowMs,
+            @Nullable Caller present,
+            Predicate<Binding> bindings,
+            Predicate<AccessToken> tokens) {
         SortedSet<String> subjects = new TreeSet<>();
-        AdminAccess.adminBindings(view, AdminAccess.ProposedChange.NOTHING)
+        AdminAccess.adminBindings(view, AdminAccess.ProposedChange.NOTHING).stream()
+                .filter(bindings)
                 .forEach(binding -> subjects.add(binding.hasGroup() ? binding.getGroup() : binding.getPrincipal()));
         List<Administrator> found = new ArrayList<>();
         // Only the callers that an administrator's binding names are resolved, because there may be thousands.
@@ -39,16 +66,18 @@ public record Administrator(String principal, List<String> groups, long untilMs)
                 found.add(candidate);
             }
         };
-        TOKEN.forEach(
-                view,
-                token -> add.accept(
+        TOKEN.forEach(view, token -> {
+            if (tokens.test(token)) {
+                add.accept(
                         new Caller(
                                 token.getPrincipal(),
                                 Credential.newBuilder()
                                         .setMethod(Caller.TOKEN_METHOD)
                                         .setId(token.getId())
                                         .build()),
-                        new Administrator(token.getPrincipal(), token.getGroupsList(), TokenKind.expiresAtMs(token))));
+                        new Administrator(token.getPrincipal(), token.getGroupsList(), TokenKind.expiresAtMs(token)));
+            }
+        });
         SeenCallers.forEach(view, row -> {
             if (row.getSeenAtMs() > nowMs - RECENT_MS) {
                 Caller caller = SeenCallers.callerOf(row);

@@ -2,6 +2,7 @@ package io.meshkit.domain.access;
 
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
@@ -19,6 +20,7 @@ import io.meshkit.v1.Binding;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines how bindings are stored: keyed by id, and indexed by subject and by role. A binding grants an access role to
@@ -106,6 +108,16 @@ public final class BindingKind extends AbstractRecordKind<Binding> {
     @Override
     public boolean affectsAccess() {
         return true;
+    }
+
+    /** An approval from before the principal's access has ended must neither grant it a role nor unblock it. */
+    @Override
+    public void onChange(
+            CommandContext context, RecordRef<Binding> ref, @Nullable Binding before, @Nullable Binding after) {
+        Binding binding = after == null ? before : after;
+        if (binding != null && binding.hasPrincipal()) {
+            context.addBase(AccessEndKind.ACCESS_END.ref(binding.getPrincipal()));
+        }
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.RegionContext;
 import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Check;
@@ -55,6 +56,9 @@ final class EndAccessHandler extends AbstractCommandHandler<EndAccessRequest> {
         // A follower does not know the credentials of the primary, to which it sends the caller.
         ErrorDetail refusal = region.isReplicated() ? region.checkMayWrite() : null;
         if (refusal == null) {
+            refusal = checkNotALink(view, principal);
+        }
+        if (refusal == null) {
             refusal = checkName(context, request, hasCredential, earlier != null);
         }
         if (refusal != null) {
@@ -88,6 +92,17 @@ final class EndAccessHandler extends AbstractCommandHandler<EndAccessRequest> {
                         .setCertificatesRevoked(
                                 count(context, change -> change.getAfter().hasRevocation())),
                 context);
+    }
+
+    /** A region without its link would receive no further change, and so no later end of access either. */
+    private static @Nullable ErrorDetail checkNotALink(StoreView view, String principal) {
+        return Topology.of(view).record().getRegionsList().stream()
+                .filter(region -> region.getPrincipal().equals(principal))
+                .findFirst()
+                .map(region -> Errors.precondition(
+                        "no access was ended, because region " + region.getName() + " replicates as " + principal,
+                        "To cut that region off, run: omnirelay mesh replication remove " + region.getName()))
+                .orElse(null);
     }
 
     /** Ending the access of a wrong name would report success, and leave the person's access in place. */

@@ -78,6 +78,7 @@ final class IssueTokenHandler extends RecordHandlerWrapper<IssueTokenRequest, Ac
         if (batchFullError != null) {
             return Decision.refuse(batchFullError);
         }
+        context.addBase(ACCESS_END.ref(request.getPrincipal()));
         long ttlMs = request.hasTtl() ? Times.ms(request.getTtl()) : DomainLimits.TOKEN_TTL_MS_DEFAULT;
         TokenKind.putSecretHash(context, request.getTokenId(), request.getSecretSha256());
         AccessToken.Builder token = AccessToken.newBuilder();

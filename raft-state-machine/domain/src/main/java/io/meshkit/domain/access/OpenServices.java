@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * service that selects peers by labels alone. Once such a limit exists, PutService refuses new services of that kind.
  */
 final class OpenServices {
-    private static final int NAMES_SHOWN_MAX = 10;
-
     private OpenServices() {}
 
     /** Returns an error if this is the first binding with such a limit, and a service would defeat it. */
@@ -27,13 +25,12 @@ final class OpenServices {
         List<String> names = ServiceKind.SERVICE.all(view).stream()
                 .filter(ServiceRules::isOpen)
                 .map(Service::getName)
-                .limit(NAMES_SHOWN_MAX)
                 .toList();
         return names.isEmpty()
                 ? null
                 : Errors.precondition(
                         "a credential that is limited to a role could still receive the traffic of these services,"
-                                + " because they select peers by labels alone: " + String.join(", ", names),
+                                + " because they select peers by labels alone: " + Errors.listSome(names),
                         "Restrict each service to its intended roles, or confirm it with --any-role: omnirelay mesh"
                                 + " services restrict NAME --role ROLE");
     }

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,13 +88,15 @@ public final class LaterDecisions implements Guard {
             CommandContext context, RecordKind<?> kind, RecordChange update) {
         SortedMap<String, FieldChanges.Change> undecided = FieldChanges.of(kind, update);
         boolean mayBePurged = update.getAfter().hasConfig() && changesContent(undecided);
+        SortedSet<String> reverted = new TreeSet<>();
+        AuditEntry newest = null;
         for (AuditEntry entry : history(context.view(), update, ENTRIES_MAX)) {
             RecordChange past = changeIn(entry, update);
             if (undecided.isEmpty()
                     || !past.hasBefore()
                     || !past.hasAfter()
                     || createRevision(context, past) != createRevision(context, update)) {
-                return null;
+                break;
             }
             // Nothing is left of a purged version with which the file could be compared.
             if (mayBePurged
@@ -111,11 +115,17 @@ public final class LaterDecisions implements Guard {
                 FieldChanges.Change planned = undecided.get(field.getKey());
                 if (planned != null
                         && Objects.equals(planned.after(), field.getValue().before())) {
-                    return undoes(field.getKey() + " was changed", entry);
+                    reverted.add(field.getKey());
+                    newest = newest == null ? entry : newest;
                 }
             }
         }
-        return null;
+        // An override would undo all of these, so the error names them all.
+        return newest == null
+                ? null
+                : undoes(
+                        Errors.listSome(reverted) + (reverted.size() == 1 ? " was changed" : " were changed, last"),
+                        newest);
     }
 
     private static boolean changesContent(SortedMap<String, FieldChanges.Change> changes) {

@@ -123,9 +123,13 @@ final class CommandChecks {
      * @param record null if it does not exist
      */
     <T extends Message> void addBase(RecordRef<T> ref, @Nullable T record) {
-        if (policies != Policies.NONE && counters.featureLevel >= FeatureLevel.POLICY_EFFECTS) {
+        if (collectsBases()) {
             bases.putIfAbsent(ref.key(), ref.versionOf(record));
         }
+    }
+
+    boolean collectsBases() {
+        return policies != Policies.NONE && counters.featureLevel >= FeatureLevel.POLICY_EFFECTS;
     }
 
     List<RecordVersion> bases() {

@@ -113,9 +113,11 @@ public final class CommandContext {
         return environment.guard().check(this);
     }
 
-    /** Makes an approval of the command depend on a record that the request for approval does not change yet. */
+    /** Makes an approval of the command lapse when this record changes, although no change of it is staged. */
     public <T extends Message> void addBase(RecordRef<T> ref) {
-        checks.addBase(ref, ref.kind().get(view(), ref));
+        if (checks.collectsBases()) {
+            checks.addBase(ref, ref.kind().get(viewBeforeChanges(), ref));
+        }
     }
 
     /** Returns the versions of the records from which the command's changes start, if any policy exists. */

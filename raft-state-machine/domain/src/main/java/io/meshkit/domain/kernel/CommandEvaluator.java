@@ -139,7 +139,7 @@ final class CommandEvaluator {
                     context.encodedChanges().forEach(encoded -> changes.accept(encoded.change()));
                     MutationResult.Builder result = Outcomes.result(options, accepted)
                             .setDryRun(true)
-                            .setChanged(context.createsRevision())
+                            .setChanged(context.createsRevision() || PolicyEnforcer.wouldUseApproval(context))
                             // Report the current revision, because the one that the command would get is never created.
                             .setRevision(counters.revision)
                             .addAllRequirements(context.requirements());

@@ -32,6 +32,12 @@ final class PolicyEnforcer {
         return reply;
     }
 
+    /** Using up an approval creates a revision, even if the command changes nothing else. */
+    static boolean wouldUseApproval(CommandContext context) {
+        return context.requirements().stream()
+                .anyMatch(each -> each.getKind() == PolicyRequirement.Kind.APPROVAL && each.getMet());
+    }
+
     /**
      * Returns an error that lists all unmet requirements, or null if all are met. The error code is FORBIDDEN because
      * such rejections are audited, and leave the request id free for a corrected retry.

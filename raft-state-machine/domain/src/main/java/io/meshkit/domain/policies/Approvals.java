@@ -8,6 +8,7 @@ import com.google.protobuf.TextFormat;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.internal.Quantities;
+import io.meshkit.domain.access.AccessEndKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.Mutation;
@@ -146,8 +147,10 @@ final class Approvals {
     }
 
     private static String describeLapse(Approval approval, RecordVersion changed) {
-        return "approval " + approval.getId() + " has lapsed, because "
-                + changed.getKind().replace('_', ' ') + " " + changed.getName() + " has changed since it was requested";
+        String change = changed.getKind().equals(AccessEndKind.ACCESS_END.name())
+                ? "the access of " + changed.getName() + " has been ended"
+                : changed.getKind().replace('_', ' ') + " " + changed.getName() + " has changed";
+        return "approval " + approval.getId() + " has lapsed, because " + change + " since it was requested";
     }
 
     /** Returns why the command does not start from the state that the approvers saw; empty if it does. */

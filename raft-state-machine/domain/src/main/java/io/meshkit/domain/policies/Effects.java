@@ -73,12 +73,14 @@ final class Effects {
 
     /** A process that registers again is not an update, because no person is there to satisfy a policy. */
     private static boolean rewritesPeer(String rpcName, Peer before, Peer after) {
-        return rpcName.equals("UpdatePeer")
-                || (rpcName.equals("RegisterPeer") && !(hasProcess(before) && hasProcess(after)));
+        return rpcName.equals("UpdatePeer") || (rpcName.equals("RegisterPeer") && !registersAgain(before, after));
     }
 
-    private static boolean hasProcess(Peer peer) {
-        return peer.hasLease() || peer.getStatus() == PeerStatus.PEER_STATUS_LEFT;
+    /** A process gets a new lease, or reports that it has failed to start. */
+    private static boolean registersAgain(Peer before, Peer after) {
+        return (before.hasLease() || before.getStatus() == PeerStatus.PEER_STATUS_LEFT)
+                && (after.getStatus() == PeerStatus.PEER_STATUS_LEFT
+                        || after.getLease().getId() != before.getLease().getId());
     }
 
     private static boolean isActive(Cluster cluster) {

@@ -96,6 +96,11 @@ public final class LockoutGuard implements Guard {
                     "First issue an administrator token that is valid for more than a week. An administrator with a"
                             + " JWT or a certificate counts for 30 days after using it.");
         }
+        if (context.region().isReplicated() && losesOtherRegions(context, before, after)) {
+            return new Finding(
+                    "no administrator would be known who can authenticate in the other regions",
+                    "First bind mesh.admin to a principal with a JWT or a certificate, and have it call the primary.");
+        }
         untilMs = lastMoment(remaining, horizonMs, canRemovePolicies(after));
         return untilMs < lastMoment(earlier, horizonMs, canRemovePolicies(before))
                 ? new Finding(
@@ -104,6 +109,14 @@ public final class LockoutGuard implements Guard {
                         "The requester and the approvers must be administrators, each with a token that is valid for"
                                 + " more than a week, or with a JWT or a certificate that was used in the last 30 days.")
                 : null;
+    }
+
+    /** The primary does not know the local administrators of the other regions, so it cannot rely on them. */
+    private static boolean losesOtherRegions(CommandContext context, StoreView before, StoreView after) {
+        return Administrator.findInAllRegions(after, context.timeMs(), context.caller())
+                        .isEmpty()
+                && !Administrator.findInAllRegions(before, context.timeMs(), context.caller())
+                        .isEmpty();
     }
 
     private static String describeTime(long untilMs) {

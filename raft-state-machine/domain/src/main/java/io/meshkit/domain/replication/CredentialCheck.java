@@ -13,6 +13,7 @@ import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.IndexScans;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
@@ -29,8 +30,6 @@ import java.util.TreeSet;
  * @param target the region that is to become the primary
  */
 record CredentialCheck(CommandContext context, Topology topology, String target) {
-    private static final int NAMES_MAX = 20;
-
     /** Checks a planned failover. Runs in the current primary, which stores the credentials that it issued. */
     PreflightCheck checkPlannedFailover() {
         SortedSet<String> losingAccess = new TreeSet<>();
@@ -121,10 +120,7 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
 
     private PreflightCheck result(SortedSet<String> losingAccess, String consequence) {
         if (!losingAccess.isEmpty()) {
-            String overflowSuffix =
-                    losingAccess.size() > NAMES_MAX ? " and " + (losingAccess.size() - NAMES_MAX) + " more" : "";
-            return warning("these principals " + consequence + ": "
-                    + String.join(", ", losingAccess.stream().limit(NAMES_MAX).toList()) + overflowSuffix);
+            return warning("these principals " + consequence + ": " + Errors.listSome(losingAccess));
         }
         return passedCheck(
                         areCredentialsShared()

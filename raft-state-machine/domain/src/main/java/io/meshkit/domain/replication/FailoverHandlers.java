@@ -1,11 +1,16 @@
 package io.meshkit.domain.replication;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.access.AccessEndKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Errors;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessEnd;
 import io.meshkit.v1.AdvanceFailoverRequest;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Failover;
@@ -170,10 +175,38 @@ public final class FailoverHandlers {
                     "To save them to a file and then rejoin, run: omnirelay mesh replication rejoin "
                             + regionState.getName());
         }
+        ErrorDetail lostEnds = lostRecordCount == 0 || request.getDiscardEndedAccess()
+                ? null
+                : checkNoEndIsLost(context.view(), regionState);
+        if (lostEnds != null) {
+            return lostEnds;
+        }
         // Enforce the action policies (reason, ticket, approval) that cover this RPC in this region.
         context.applyPoliciesOf("RejoinRegion", regionState.getName());
         context.region().row(CopyHandlers.toBackfillingState(regionState));
         context.forceAuditEntry();
         return null;
+    }
+
+    /** The primary still accepts a principal whose end of access was lost, and so would this region after rejoining. */
+    private static @Nullable ErrorDetail checkNoEndIsLost(StoreView view, RegionRow region) {
+        AuditEntry firstLost = RegionStates.firstChangeAfter(view, region.getFenceSequence());
+        // Once the first lost change is compacted, any end may be among the lost ones.
+        long lostFrom = firstLost == null || firstLost.getOrigin().getBefore().getSequence() > region.getFenceSequence()
+                ? 0
+                : firstLost.getOrigin().getCounters().getModRevision();
+        List<String> principals = AccessEndKind.ACCESS_END.all(view).stream()
+                .filter(end -> end.getRevision() >= lostFrom)
+                .map(AccessEnd::getPrincipal)
+                .toList();
+        return principals.isEmpty()
+                ? null
+                : Errors.ofField(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "discardEndedAccess",
+                        "region " + region.getName() + " has ended the access of " + Errors.listSome(principals)
+                                + ", and the primary may not have received that",
+                        "Run omnirelay mesh access end for each at the primary. Then add --discard-ended-access, or"
+                                + " set discardEndedAccess.");
     }
 }

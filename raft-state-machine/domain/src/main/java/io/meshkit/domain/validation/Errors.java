@@ -5,12 +5,14 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import java.util.Collection;
+import java.util.stream.Collectors;
 
 /**
  * Factory methods for the errors that handlers and queries return to clients. Each has a code, a message that says what
  * is wrong, and a hint that says what to do. An error that is used once stands where it is returned.
  */
 public final class Errors {
+    private static final int NAMES_SHOWN_MAX = 20;
 
     private Errors() {}
 
@@ -120,5 +122,11 @@ public final class Errors {
                 field,
                 field + " has " + hash.size() + " bytes, which is not the size of a SHA-256 hash",
                 "The node that receives the request sets this field. Report this error as a bug.");
+    }
+
+    /** Joins the first names for a message, and counts the others. */
+    public static String listSome(Collection<String> names) {
+        String first = names.stream().limit(NAMES_SHOWN_MAX).collect(Collectors.joining(", "));
+        return names.size() > NAMES_SHOWN_MAX ? first + " and " + (names.size() - NAMES_SHOWN_MAX) + " more" : first;
     }
 }

@@ -104,7 +104,10 @@ class ApprovalReviewsTest {
                 .map(caller -> list(caller).getFirst().getMayApprove())
                 .containsExactly(false, false, true);
 
-        approve(BEN, id);
+        assertThat(registry.mutate(BEN, Make.request("ApproveMutation id: '" + id + "'"))
+                        .error()
+                        .getMessage())
+                .contains("would not count");
         assertThat(list(ANA).getFirst().getApprovalsMissing()).isEqualTo(1);
         assertThat(list(ANA).getFirst().getMayApply()).isFalse();
 

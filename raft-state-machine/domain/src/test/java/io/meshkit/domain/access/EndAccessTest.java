@@ -24,6 +24,8 @@ import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.SharedCredentials;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cases that random runs do not reach: names, other regions' copies, and the ways back in. */
 class EndAccessTest {
@@ -182,5 +184,67 @@ class EndAccessTest {
         mesh.settle();
 
         assertThat(Blocks.bindingsOf(mesh.store("us"), "jwt:1")).singleElement().matches(Binding::getBlocked);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GrantAccess binding {principal: 'job' role: 'mesh.admin'}", "IssueToken"})
+    void approvalForThePrincipal_lapses(String text) {
+        Message grant = text.equals("IssueToken") ? token("job", "t-2") : Make.request(text);
+        registry.mutate(ROOT, token("job", "t-1"));
+        must("PutActionPolicy allow_lockout: true action_policy {id: 'p' verbs: ['GrantAccess', 'IssueToken']"
+                + " required_approvals: 1}");
+        String id = registry.mutate(ROOT, Registry.with(grant, options -> options.setRequestApproval(true)))
+                .result()
+                .getApprovalId();
+        must("EndAccess principal: 'job'");
+
+        Registry.Answer answer = registry.mutate(ROOT, Registry.with(grant, options -> options.setApprovalId(id)));
+
+        assertThat(answer.error().getMessage()).contains("has lapsed, because the access of job has been ended");
+    }
+
+    @Test
+    void linkOfARegion_isRefused() {
+        Mesh mesh = new Mesh(ReplicationScope.getDefaultInstance(), "eu", "us");
+        String end = "EndAccess allow_unknown_subject: true allow_lockout: true principal: '%s'";
+
+        Registry.Answer answer =
+                mesh.mutate("eu", Make.request(end.formatted(Mesh.region("us").getPrincipal())));
+
+        assertThat(answer.error().getHint()).contains("replication remove us");
+    }
+
+    @Test
+    void lastAdministratorOfTheOtherRegions_needsAnOverride() {
+        Mesh mesh = new Mesh(ReplicationScope.getDefaultInstance(), "eu", "us");
+        mesh.accept("eu", Make.request("GrantAccess binding {principal: 'jwt:ann' role: 'mesh.admin'}"));
+        mesh.regions
+                .get("eu")
+                .apply(Mesh.system(
+                        Make.request("RecordCallers callers {principal: 'jwt:ann' credential {method: 'jwt'}}")));
+
+        assertThat(mesh.mutate("eu", Make.request("EndAccess principal: 'jwt:ann'"))
+                        .error()
+                        .getMessage())
+                .contains("in the other regions");
+        mesh.accept("eu", Make.request("EndAccess principal: 'jwt:ann' allow_lockout: true"));
+    }
+
+    @Test
+    void rejoin_namesTheEndsThatAForcedFailoverHasLost() {
+        Mesh mesh = new Mesh(ReplicationScope.getDefaultInstance(), "eu", "us");
+        mesh.accept("eu", Make.request("EndAccess allow_unknown_subject: true principal: 'jwt:replicated'"));
+        mesh.settle();
+        mesh.away.add("eu");
+        mesh.accept("eu", Make.request("EndAccess allow_unknown_subject: true principal: 'jwt:lost'"));
+        assertThat(mesh.force("us").error()).isNull();
+        mesh.away.clear();
+        mesh.settle();
+        String rejoin = "RejoinRegion lost_records: " + mesh.state("eu").getLostRecords();
+
+        assertThat(mesh.mutate("eu", Make.request(rejoin)).error().getMessage())
+                .contains("jwt:lost")
+                .doesNotContain("jwt:replicated");
+        mesh.accept("eu", Make.request(rejoin + " discard_ended_access: true"));
     }
 }

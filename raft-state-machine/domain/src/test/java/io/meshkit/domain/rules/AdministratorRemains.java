@@ -10,6 +10,7 @@ import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rpc.Caller;
@@ -59,6 +60,12 @@ final class AdministratorRemains implements Invariant {
         // A backup brings its own policies, another region has its own credentials, and a fence stops all writes.
         isWaived |= step.isApplied()
                 && List.of("Restore", "PromoteRegion", "FenceWrites").contains(step.rpc());
+        // Another region does not know whether this one depends on a shared token, and its revocation must hold.
+        isWaived |= !step.region().equals("eu")
+                && Topology.of(world.mesh.store("eu")).record().getCredentialsShared()
+                && step.changes().stream()
+                        .anyMatch(
+                                change -> change.isRemoval() && change.before().hasToken());
         if (!isWaived
                 && step.region().equals("eu")
                 && step.changes().stream()

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class EarlierRulesTest {
     @Test
     void rulesOfLevel7_haveTheirKnownFaults() {
-        assertThat(Series.run(7, 1, 25).faults().keySet())
+        assertThat(Series.run(7, 1, 30).faults().keySet())
                 .contains(
                         "1: a block is lifted without an explicit command",
                         "1: a policy delays the end of access",

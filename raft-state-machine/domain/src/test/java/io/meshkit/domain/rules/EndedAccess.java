@@ -31,6 +31,9 @@ final class EndedAccess implements Invariant {
     /** Each vote as "region approval principal", and whether the voter's access has ended since. */
     private final Map<String, Boolean> isVoteVoid = new TreeMap<>();
 
+    /** For each approval, as "region approval ", the principals whose access has ended since it was requested. */
+    private final Map<String, Set<String>> endedSinceRequest = new TreeMap<>();
+
     EndedAccess(World world) {
         this.world = world;
     }
@@ -46,6 +49,7 @@ final class EndedAccess implements Invariant {
                 blocked.remove(removed.getPrincipal());
             }
             checkVotes(step, change);
+            checkApprovedGrant(step, change);
         }
         for (String region : world.mesh.regions.keySet()) {
             RegionState state = world.mesh.state(region);
@@ -82,8 +86,29 @@ final class EndedAccess implements Invariant {
                 }
             }
         }
+        endedSinceRequest.forEach((approval, ended) -> {
+            if (approval.startsWith(step.region())) {
+                ended.add(principal);
+            }
+        });
         isVoteVoid.replaceAll(
                 (vote, isVoid) -> isVoid || (vote.startsWith(step.region()) && vote.endsWith(" " + principal)));
+    }
+
+    private void checkApprovedGrant(Step step, Step.Change change) {
+        if (change.after().hasApproval() && !change.isUpdate()) {
+            endedSinceRequest.put(step.region() + " " + change.name() + " ", new TreeSet<>());
+        }
+        String used = step.options().getApprovalId();
+        Set<String> ended = endedSinceRequest.getOrDefault(step.region() + " " + used + " ", Set.of());
+        Binding before = change.before().getBinding();
+        if (step.changes().stream()
+                        .anyMatch(each -> each.isRemoval() && each.name().equals(used))
+                && (ended.contains(change.after().getBinding().getPrincipal())
+                        || ended.contains(change.after().getToken().getPrincipal())
+                        || (before.getBlocked() && ended.contains(before.getPrincipal())))) {
+            world.report("1: an approval from before the end of access gives access back");
+        }
     }
 
     private void checkVotes(Step step, Step.Change change) {

@@ -83,7 +83,7 @@ final class Run {
         }
         // These can take the regions apart, so they come last.
         world.mesh.settle();
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < 4 && !world.primary().isEmpty(); i++) {
             mutate(anyPrototype(true));
         }
     }
@@ -229,13 +229,21 @@ final class Run {
             Step step = world.send(region, callerFor(region, requested.request()), vote);
             if (step.isApplied() && random.nextInt(6) == 0) {
                 endAccessOf(step.caller().principal());
+            } else if (step.isApplied()
+                    && requested.request() instanceof GrantAccessRequest grant
+                    && random.nextBoolean()) {
+                endAccessOf(grant.getBinding().getPrincipal());
             }
         } else {
+            // A node chooses a new id in each attempt.
+            Message request = requested.request() instanceof IssueTokenRequest issue
+                    ? issue.toBuilder().setTokenId("t-" + world.newRequestId()).build()
+                    : requested.request();
             world.send(
                     region,
                     requested.caller(),
                     Registry.with(
-                            requested.request(),
+                            request,
                             options -> options.clearRequestId()
                                     .clearRequestApproval()
                                     .setApprovalId(id)));

@@ -87,15 +87,18 @@ final class JwtClaims {
                 .setDisplayName(displayName(claims))
                 .addAllGroups(groups(claims))
                 .setExpiresAtMs(saturatedAdd(expiry.getTime(), rules.clockSkewMs()))
-                .setIssuedAtMs(
-                        claims.getIssueTime() == null
-                                ? 0
-                                : claims.getIssueTime().getTime())
+                .setIssuedAtMs(earliestIssueMs(claims))
                 .setScopeMax(scopeMax(claims))
                 .build();
         Date notBefore = claims.getNotBeforeTime();
         return new ValidatedClaims(
                 new Caller(principal, credential), notBefore == null ? 0 : notBefore.getTime(), expiry.getTime());
+    }
+
+    /** If the issuer's clock is ahead, a JWT from before the end of a principal's access would seem to be newer. */
+    private long earliestIssueMs(JWTClaimsSet claims) {
+        Date issued = claims.getIssueTime();
+        return issued == null ? 0 : Math.max(rules.clockSkewMs(), issued.getTime()) - rules.clockSkewMs();
     }
 
     private static long saturatedAdd(long ms, long addedMs) {

@@ -137,6 +137,14 @@ class JwtProviderTest {
     }
 
     @Test
+    void authenticate_issueTime_allowsForAnIssuerWhoseClockIsAhead() {
+        Principal alice =
+                principal(ISSUER.token(claims -> claims.issueTime(new Date(Issuer.NOW_MS))), Scope.SCOPE_READ);
+
+        assertThat(alice.caller().credential().getIssuedAtMs()).isEqualTo(Issuer.NOW_MS - SKEW_MS);
+    }
+
+    @Test
     void authenticate_again_isKnownByItsHash_untilItExpires() {
         String token = ISSUER.token(claims -> {});
         Principal first = principal(token, Scope.SCOPE_READ);
