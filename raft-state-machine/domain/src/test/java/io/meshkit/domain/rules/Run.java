@@ -15,6 +15,7 @@ import io.meshkit.v1.ApproveMutationRequest;
 import io.meshkit.v1.EndAccessRequest;
 import io.meshkit.v1.Experiment;
 import io.meshkit.v1.FileMode;
+import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.JoinRequest;
 import io.meshkit.v1.LabelPeerRequest;
@@ -111,10 +112,11 @@ final class Run {
         prepare("eu", "UpsertShard shard {namespace: 'n' shard_id: 's1' owner_node_id: 'peer-1'}");
         prepare("eu", "PutConfig name: 'config-1' document {}");
         if (random.nextBoolean()) {
-            prepare("eu", "PutActionPolicy action_policy {id: 'first' verbs: 'PutConfig' required_approvals: 1}");
-        }
-        if (random.nextBoolean()) {
             prepare("eu", "ShareCredentials ");
+        }
+        if (random.nextInt(3) > 0) {
+            String verb = any(List.of("PutConfig", "GrantAccess"));
+            prepare("eu", "PutActionPolicy action_policy {id: 'first' verbs: '" + verb + "' required_approvals: 1}");
         }
         world.signIn("jwt.corp:cy", "jwt.corp:admins");
         world.signIn("jwt.corp:di", "jwt.corp:ops");
@@ -194,6 +196,9 @@ final class Run {
             Step step = world.send(region, caller, Registry.with(request, options -> options.setRequestApproval(true)));
             if (!step.answer().isRejected()) {
                 approvalRequests.add(step);
+                if (random.nextBoolean()) {
+                    vote(step);
+                }
             }
         }
     }
@@ -219,35 +224,46 @@ final class Run {
             return;
         }
         Step requested = any(approvalRequests);
+        if (random.nextBoolean()) {
+            vote(requested);
+        } else {
+            useApproval(requested);
+        }
+    }
+
+    /** Sometimes the voter's access ends afterwards, or that of the principal who would get a binding. */
+    private void vote(Step requested) {
         String id = requested.answer().result().getApprovalId();
         String region = requested.region();
-        if (random.nextBoolean()) {
-            Message vote = ApproveMutationRequest.newBuilder()
-                    .setId(id)
-                    .setOptions(Make.TICKET)
-                    .build();
-            Step step = world.send(region, callerFor(region, requested.request()), vote);
-            if (step.isApplied() && random.nextInt(6) == 0) {
-                endAccessOf(step.caller().principal());
-            } else if (step.isApplied()
-                    && requested.request() instanceof GrantAccessRequest grant
-                    && random.nextBoolean()) {
-                endAccessOf(grant.getBinding().getPrincipal());
-            }
-        } else {
-            // A node chooses a new id in each attempt.
-            Message request = requested.request() instanceof IssueTokenRequest issue
-                    ? issue.toBuilder().setTokenId("t-" + world.newRequestId()).build()
-                    : requested.request();
-            world.send(
-                    region,
-                    requested.caller(),
-                    Registry.with(
-                            request,
-                            options -> options.clearRequestId()
-                                    .clearRequestApproval()
-                                    .setApprovalId(id)));
+        Message vote = ApproveMutationRequest.newBuilder()
+                .setId(id)
+                .setOptions(Make.TICKET)
+                .build();
+        Step step = world.send(region, callerFor(region, requested.request()), vote);
+        if (step.isApplied() && random.nextInt(6) == 0) {
+            endAccessOf(step.caller().principal());
+        } else if (step.isApplied()
+                && requested.request() instanceof GrantAccessRequest grant
+                && random.nextBoolean()) {
+            endAccessOf(grant.getBinding().getPrincipal());
+            useApproval(requested);
         }
+    }
+
+    private void useApproval(Step requested) {
+        String id = requested.answer().result().getApprovalId();
+        String region = requested.region();
+        // A node chooses a new id in each attempt.
+        Message request = requested.request() instanceof IssueTokenRequest issue
+                ? issue.toBuilder().setTokenId("t-" + world.newRequestId()).build()
+                : requested.request();
+        world.send(
+                region,
+                requested.caller(),
+                Registry.with(
+                        request,
+                        options ->
+                                options.clearRequestId().clearRequestApproval().setApprovalId(id)));
     }
 
     private void endAccessOf(String principal) {
