@@ -138,6 +138,13 @@ class ApplyPlanTest extends ApplyFixture {
 
         assertThat(refused("apply", records, ErrorCode.PRECONDITION_FAILED).out())
                 .contains("meta.labels.x, meta.labels.y were changed", "--override decision:peer/a");
+        String active = "peers: [{id: a, adminState: active}]";
+        assertThat(refused(
+                                "import --upsert --dry-run --override decision:peer/a",
+                                active,
+                                ErrorCode.PRECONDITION_FAILED)
+                        .out())
+                .contains("adminState", "--override operator:peer/a");
         assertThat(piped("apply --override decision:peer/a", records).out()).contains("1 changed");
         assertThat(mesh("export")).contains("cordoned").doesNotContain("labels");
     }

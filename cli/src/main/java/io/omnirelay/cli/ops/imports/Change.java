@@ -49,11 +49,7 @@ record Change(
         }
 
         List<Message> requests() {
-            return change.requests(phase).stream()
-                    .limit(to)
-                    .skip(from)
-                    .map(request -> change.rules.mark(request, change.kind, change.name))
-                    .toList();
+            return change.requests(phase).stream().limit(to).skip(from).toList();
         }
 
         /** Returns true if an earlier step has begun the change. */
@@ -84,24 +80,31 @@ record Change(
 
     private List<Message> requests(Phase phase) {
         if (desired == null) {
-            return List.of(kind.deleteRequest(kind.recordNamed(name)));
+            return List.of(mark(kind.deleteRequest(kind.recordNamed(name))));
         }
         Message target = desired.get();
         if (stored == null) {
             // Most requests that create a record would silently overwrite one.
             return phase == Phase.WRITE
-                    ? List.of(Requests.withOptions(
+                    ? List.of(mark(Requests.withOptions(
                             kind.createRequest(target),
-                            MutationOptions.newBuilder().setIfNoneMatch("*").build()))
-                    : kind.stateChangesAfterCreation(target);
+                            MutationOptions.newBuilder().setIfNoneMatch("*").build())))
+                    : kind.stateChangesAfterCreation(target).stream()
+                            .map(this::mark)
+                            .toList();
         }
         Message current = kind.withoutServerFields(stored.get());
-        return phase == Phase.WRITE
-                ? Stream.concat(
-                                Stream.ofNullable(kind.updateRequest(target, current)),
-                                kind.earlyStateChanges(target, current).stream())
-                        .toList()
-                : kind.lateStateChanges(target, current);
+        Stream<Message> update = Stream.ofNullable(phase == Phase.WRITE ? kind.updateRequest(target, current) : null);
+        List<Message> stateChanges =
+                phase == Phase.WRITE ? kind.earlyStateChanges(target, current) : kind.lateStateChanges(target, current);
+        return Stream.concat(
+                        update.map(this::mark),
+                        stateChanges.stream().map(request -> rules.mark(request, kind, name, true)))
+                .toList();
+    }
+
+    private Message mark(Message request) {
+        return rules.mark(request, kind, name, false);
     }
 
     /** Returns the records that this one refers to after the change. */
@@ -128,7 +131,7 @@ record Change(
     ImportResult failed(ErrorDetail error) {
         String message = (desired == null ? "cannot prune it: " : "")
                 + error.getMessage()
-                + Overrides.adviceFor(error, kind, name);
+                + rules.overrides.adviceFor(error, kind, name);
         return ImportResult.failed(
                 kind, name, error.toBuilder().setMessage(message).build());
     }

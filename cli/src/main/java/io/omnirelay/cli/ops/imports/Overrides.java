@@ -107,8 +107,12 @@ public final class Overrides {
                                 : label(kind, name).equals(value.pattern())));
     }
 
-    /** Sets the request's fields for the checks that are lifted for its record. */
-    Message applyTo(Message request, RecordAdapter kind, String name) {
+    /**
+     * Sets the request's fields for the checks that are lifted for its record.
+     *
+     * @param changesState true for a request such as UncordonPeer, whose refusal that of the record's update would hide
+     */
+    Message applyTo(Message request, RecordAdapter kind, String name, boolean changesState) {
         if (values.isEmpty()) {
             return request;
         }
@@ -122,7 +126,8 @@ public final class Overrides {
         return Requests.withOptions(
                 builder.build(),
                 Requests.options(request).toBuilder()
-                        .setUndoDecision(lifts(Check.DECISION, kind, name) || lifts(Check.OPERATOR, kind, name))
+                        .setUndoDecision(lifts(Check.OPERATOR, kind, name)
+                                || (!changesState && lifts(Check.DECISION, kind, name)))
                         .build());
     }
 
@@ -132,8 +137,9 @@ public final class Overrides {
     }
 
     /** Returns what to add to the message of an error, if an override would lift its check. */
-    static String adviceFor(ErrorDetail error, RecordAdapter kind, String name) {
+    String adviceFor(ErrorDetail error, RecordAdapter kind, String name) {
         return checkOf(error.getField())
+                .map(check -> check == Check.DECISION && lifts(check, kind, name) ? Check.OPERATOR : check)
                 .map(check -> "; update the file, or add " + optionFor(check, kind, name))
                 .orElse("");
     }

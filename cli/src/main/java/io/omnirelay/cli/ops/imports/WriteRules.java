@@ -41,10 +41,10 @@ public sealed class WriteRules permits ApplyRules {
     }
 
     /** Marks the request as one from a file, with the overrides of its record. */
-    final Message mark(Message request, RecordAdapter adapter, String name) {
+    final Message mark(Message request, RecordAdapter adapter, String name, boolean changesState) {
         MutationOptions options =
                 Requests.options(request).toBuilder().setFileMode(fileMode()).build();
-        return overrides.applyTo(Requests.withOptions(request, options), adapter, name);
+        return overrides.applyTo(Requests.withOptions(request, options), adapter, name, changesState);
     }
 
     boolean mayCreate(RecordAdapter adapter, Message record) {

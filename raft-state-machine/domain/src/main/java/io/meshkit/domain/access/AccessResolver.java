@@ -73,8 +73,9 @@ public final class AccessResolver {
         if (end != null) {
             return Grants.invalid(
                     caller,
-                    "the credential is not newer than the end of the access of " + caller.principal() + " at "
-                            + Instant.ofEpochMilli(Times.unixMs(end.getEndedAt())));
+                    "the credential may be older than the end of the access of " + caller.principal() + " at "
+                            + Instant.ofEpochMilli(Times.unixMs(end.getEndedAt()))
+                            + "; get a new one a minute or more after that time");
         }
         addGrants(view, BindingKind.byPrincipalPrefix(caller.principal()), scopeMax, grants);
         for (String group : new TreeSet<>(groups)) {

@@ -101,7 +101,7 @@ final class EndAccessHandler extends AbstractCommandHandler<EndAccessRequest> {
                 .findFirst()
                 .map(region -> Errors.precondition(
                         "no access was ended, because region " + region.getName() + " replicates as " + principal,
-                        "To cut that region off, run: omnirelay mesh replication remove " + region.getName()))
+                        "To take a follower region out, run: omnirelay mesh replication remove REGION"))
                 .orElse(null);
     }
 

@@ -9,6 +9,8 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Guard;
 import io.meshkit.domain.kernel.Policies;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ActionPolicy;
@@ -45,10 +47,10 @@ public final class LockoutGuard implements Guard {
             return null;
         }
         StoreView before = context.viewBeforeChanges();
-        if (context.changes().stream().noneMatch(change -> mayLockOut(before, change))) {
-            return null;
+        Finding finding = findCutLink(context);
+        if (finding == null && context.changes().stream().anyMatch(change -> mayLockOut(before, change))) {
+            finding = compare(context, before, context.view());
         }
-        Finding finding = compare(context, before, context.view());
         return finding == null
                 ? null
                 : Errors.ofField(
@@ -69,6 +71,20 @@ public final class LockoutGuard implements Guard {
 
     private static String optionOf(Message request) {
         return request.getDescriptorForType().findFieldByName("allow_lockout") == null ? "--force" : "--allow-lockout";
+    }
+
+    /** A region that cannot read the primary receives no revocation, so nobody would administer its access. */
+    private static @Nullable Finding findCutLink(CommandContext context) {
+        return context.changes().stream()
+                .filter(change ->
+                        change.getBefore().hasBinding() && change.getName().startsWith(ReplicatedScope.REGION_BINDING))
+                .map(change -> change.getName().substring(ReplicatedScope.REGION_BINDING.length()))
+                .filter(region -> Topology.of(context.view()).region(region).isPresent())
+                .findFirst()
+                .map(region -> new Finding(
+                        "region " + region + " might no longer replicate, because its link needs this binding",
+                        "To take a follower region out, run omnirelay mesh replication remove REGION."))
+                .orElse(null);
     }
 
     private static boolean mayLockOut(StoreView before, RecordChange change) {

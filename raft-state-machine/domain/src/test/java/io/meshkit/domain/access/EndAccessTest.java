@@ -211,7 +211,11 @@ class EndAccessTest {
         Registry.Answer answer =
                 mesh.mutate("eu", Make.request(end.formatted(Mesh.region("us").getPrincipal())));
 
-        assertThat(answer.error().getHint()).contains("replication remove us");
+        assertThat(answer.error().getHint()).contains("replication remove");
+        assertThat(mesh.mutate("eu", Make.request("RevokeAccess id: 'region.us'"))
+                        .error()
+                        .getMessage())
+                .contains("region us might no longer replicate");
     }
 
     @Test
