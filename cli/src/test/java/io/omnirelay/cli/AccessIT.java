@@ -115,7 +115,7 @@ class AccessIT {
         String me = cli.ok("mesh", "whoami", "--json").replaceAll("(?s).*\"principal\": \"([^\"]+)\".*", "$1");
         Cli.Result kept = cli.run("mesh", "access", "end", me, "--yes");
         assertThat(kept.exitCode()).isEqualTo(6);
-        assertThat(kept.err()).contains("force");
+        assertThat(kept.err()).contains("--allow-lockout");
         for (String line : cli.ok("mesh", "access", "bindings", "list", "--role", "mesh.admin")
                 .lines()
                 .skip(1)

@@ -480,6 +480,7 @@ class SnapshotIT {
                 "former",
                 "--principal",
                 "jwt:x",
+                "--allow-unknown-subject",
                 "--role",
                 "mesh.admin");
         done(first, "mesh", "backup", "save", backup);

@@ -213,8 +213,9 @@ public final class TeamCommand implements Callable<Integer> {
                 throw e;
             }
             throw new RegistryException(e.detail().toBuilder()
-                    .setHint("An approval is for one change, so use omnirelay mesh access bindings create and tokens"
-                            + " create, each with --request-approval.")
+                    .setHint(
+                            "An approval is for one change. Create the bindings and the token with separate commands, each with"
+                                    + " --request-approval; see: omnirelay mesh access --help")
                     .build());
         }
         return 0;

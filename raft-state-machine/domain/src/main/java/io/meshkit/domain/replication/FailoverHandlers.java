@@ -206,7 +206,6 @@ public final class FailoverHandlers {
                         "discardEndedAccess",
                         "region " + region.getName() + " has ended the access of " + Errors.listSome(principals)
                                 + ", and the primary may not have received that",
-                        "Run omnirelay mesh access end for each at the primary. Then add --discard-ended-access, or"
-                                + " set discardEndedAccess.");
+                        "End the access of each at the primary. Then add --discard-ended-access, or set discardEndedAccess.");
     }
 }
