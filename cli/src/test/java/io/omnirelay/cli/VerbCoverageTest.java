@@ -26,8 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
  * which asks a server for its trust anchor first, and RenewCertificate, which needs a certificate.
  */
 class VerbCoverageTest {
-    /** Commands that call another rpc with an option. */
+    /** Commands that call another rpc with an option, or that the loop over all commands leaves out. */
     private static final List<String> BY_OPTION = List.of(
+            "mesh access end a --yes",
             "mesh audit list --heads",
             "mesh bootstrap revoke-token --batch b --yes",
             "mesh clusters promote a --force --dry-run",

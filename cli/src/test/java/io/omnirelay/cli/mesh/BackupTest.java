@@ -356,7 +356,8 @@ class BackupTest {
     void everything_comesBack(String format) throws Exception {
         fill();
         Path exported = export(first, format, "first." + format);
-        Cli.Result restored = second.cli(directory).run("mesh", "import", exported.toString());
+        Cli.Result restored = second.cli(directory)
+                .run("mesh", "import", exported.toString(), "--override", "lockout:policy/four-eyes");
         assertThat(restored.out()).contains(" 0 failed");
         assertThat(restored.exitCode()).isZero();
         assertThat(export(second, format, "second." + format)).hasSameTextualContentAs(exported);

@@ -39,6 +39,8 @@ final class RecordKindRules {
             "RecordKinds",
             // This treats the record of the regions specially.
             "Applied",
+            // This describes a record that does not exist yet, to check access to it.
+            "AccessReview",
             // These deal with leases, deadlines and epochs.
             "DeadlineCorrector",
             "FormerMembers",

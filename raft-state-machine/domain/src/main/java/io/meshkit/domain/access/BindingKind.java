@@ -1,20 +1,14 @@
 package io.meshkit.domain.access;
 
-import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
-import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
-import io.meshkit.storage.Keys;
-import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AccessEnd;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.RegistryRecord;
@@ -72,19 +66,6 @@ public final class BindingKind extends AbstractRecordKind<Binding> {
     /** Returns the key prefix of the index rows of the bindings to a role; the binding's id follows. */
     public static byte[] byRolePrefix(String role) {
         return new KeyWriter().tag(RowKeys.BINDINGS_BY_ROLE).text(role).toBytes();
-    }
-
-    /** Returns true if any binding is limited to certain peer roles. */
-    public static boolean anyLimitsPeerRoles(StoreView view) {
-        byte[] prefix = {(byte) RowKeys.BINDING};
-        try (Cursor cursor = view.scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
-            while (cursor.next()) {
-                if (ServiceRules.limitsPeerRoles(Bytes.parse(Binding.parser(), cursor.value()))) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     private static KeyWriter bySubject(int subjectType, String name) {

@@ -19,7 +19,7 @@ final class OpenServices {
 
     /** Returns an error if this is the first binding with such a limit, and a service would defeat it. */
     static @Nullable ErrorDetail checkGrant(StoreView view, Binding binding) {
-        if (!ServiceRules.limitsPeerRoles(binding) || BindingKind.anyLimitsPeerRoles(view)) {
+        if (!ServiceRules.limitsPeerRoles(binding) || ServiceKind.isAnyBindingLimitedToRoles(view)) {
             return null;
         }
         List<String> names = ServiceKind.SERVICE.all(view).stream()

@@ -2,7 +2,6 @@ package io.meshkit.domain.decisions;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Guard;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.RecordKind;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * the changes that neither a file nor the registry itself has made. Changes from files do not count, so that reverting a
  * commit works.
  */
-public final class LaterDecisions implements Guard {
+public final class LaterDecisions implements CommandContext.Guard {
     /** Begins the request id of every change that a file causes. */
     public static final String REQUEST_ID_PREFIX = "import-";
 

@@ -7,7 +7,6 @@ import io.meshkit.domain.access.AdminAccess;
 import io.meshkit.domain.access.Administrator;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.kernel.Guard;
 import io.meshkit.domain.kernel.Policies;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * before and after the command, so it covers every RPC. Only administrators who can authenticate count, and one of them
  * must be able to get the approvals with which the policies can be removed.
  */
-public final class LockoutGuard implements Guard {
+public final class LockoutGuard implements CommandContext.Guard {
     /** An operator needs time to renew a credential. */
     private static final long MIN_REMAINING_MS = 7L * 24 * 3_600_000;
 

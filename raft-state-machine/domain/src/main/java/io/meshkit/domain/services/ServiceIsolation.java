@@ -5,7 +5,6 @@ import static io.meshkit.domain.services.ServiceKind.SERVICE;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.ServiceRules;
-import io.meshkit.domain.access.BindingKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.records.DnsSpellings;
 import io.meshkit.domain.validation.Errors;
@@ -76,7 +75,7 @@ final class ServiceIsolation {
         // An "open" service selects peers of any role, without the explicit anyRole confirmation.
         if (ServiceRules.isOpen(service)
                 && (current == null || !ServiceRules.isOpen(current))
-                && BindingKind.anyLimitsPeerRoles(context.view())) {
+                && ServiceKind.isAnyBindingLimitedToRoles(context.view())) {
             return Errors.invalid(
                     "service.role",
                     "the service selects peers only by their labels, so a peer of any role could take its traffic by"

@@ -1,12 +1,20 @@
 package io.meshkit.domain.services;
 
+import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
 import io.meshkit.domain.records.OnRestore;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.Binding;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.Service;
@@ -28,6 +36,19 @@ public final class ServiceKind extends AbstractRecordKind<Service> {
                 (service, meta) -> service.toBuilder().setMeta(meta).build(),
                 RegistryRecord.Builder::setService,
                 OnRestore.replace());
+    }
+
+    /** Returns true if any binding is limited to certain peer roles. */
+    public static boolean isAnyBindingLimitedToRoles(StoreView view) {
+        byte[] prefix = {(byte) RowKeys.BINDING};
+        try (Cursor cursor = view.scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
+            while (cursor.next()) {
+                if (ServiceRules.limitsPeerRoles(Bytes.parse(Binding.parser(), cursor.value()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     @Override
