@@ -12,6 +12,7 @@ peers:
         team: edge
       annotations: {}
       versionVector: {}
+      restoredFromRevision: 0
     role: gateway
     clusterId: eu
     region: eu-central-1

@@ -26,6 +26,7 @@ import io.omnirelay.cli.mesh.clusters.ClustersCommand;
 import io.omnirelay.cli.mesh.clusters.ReplicationCommand;
 import io.omnirelay.cli.mesh.config.ConfigCommand;
 import io.omnirelay.cli.mesh.config.ConfigDiffCommand;
+import io.omnirelay.cli.mesh.config.ConfigRestoreCommand;
 import io.omnirelay.cli.mesh.config.CopyCommand;
 import io.omnirelay.cli.mesh.config.EditCommand;
 import io.omnirelay.cli.mesh.config.PurgeCommand;
@@ -114,6 +115,7 @@ final class MeshSubcommands {
                     EditCommand.class,
                     ConfigDiffCommand.class,
                     RollbackCommand.class,
+                    ConfigRestoreCommand.class,
                     ReleaseCommand.class,
                     CopyCommand.class,
                     PurgeCommand.class,

@@ -1,6 +1,7 @@
 package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
@@ -79,7 +80,7 @@ class ConfigReleaseIT {
         return found;
     }
 
-    private static long erasedNodes(Path quorum) throws IOException {
+    private static long purgedNodes(Path quorum) throws IOException {
         return filesWith(quorum, "Removed purged content").stream()
                 .filter(file -> file.endsWith("console.log"))
                 .count();
@@ -97,11 +98,15 @@ class ConfigReleaseIT {
                 .anyMatch(file -> file.toString().contains("log_"));
         killLeader();
 
-        config("purge db --all --reason leak --yes");
-        Await.until(() -> erasedNodes(quorum) == 2);
+        Cli.Result purge = cli.run("mesh config purge db --all --reason leak --yes".split(" "));
+        assertThat(purge.err()).contains(": finished", ": no answer", "may still have the content");
+        assertThat(purge.exitCode()).isEqualTo(6);
+        assertThat(purgedNodes(quorum)).isEqualTo(2);
         cli.ok("quorum", "up", "--wait", "180");
-        Await.until(() -> erasedNodes(quorum) == 3);
+        Await.until(() -> purgedNodes(quorum) == 3);
 
+        // A refused write must not reach the Raft log.
+        assertThatThrownBy(() -> write("put db", secret)).hasMessageContaining("was purged");
         assertThat(filesWith(quorum, secret)).isEmpty();
         assertThat(cli.ok("mesh", "audit", "verify")).contains("content was purged from 2");
         cli.ok("quorum", "hash");

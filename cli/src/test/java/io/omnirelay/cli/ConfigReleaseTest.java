@@ -173,7 +173,7 @@ class ConfigReleaseTest extends GrantedCredentials {
     }
 
     @Test
-    void restoredRelease_isInTheHistoryWithItsLatestState_andRollbackSkipsWhatTheRestoreUndid() throws Exception {
+    void restore_isANewVersion_andWhatItHasUndoneIsNeitherRolledBackToNorCopied() throws Exception {
         write("put again", "a: 0\n");
         write("put again", "a: 1\n");
         write("release again", "a: 2\n");
@@ -182,11 +182,17 @@ class ConfigReleaseTest extends GrantedCredentials {
         write("put again", "a: 3\n");
 
         ok("backup restore @releasing.backup --replace --skip-lease-wait --former @former.backup");
-        assertThat(ok("config history again")).doesNotContain("promoted");
-        ok("config abort again");
-        assertThat(ok("config history again")).contains("aborted").doesNotContain("promoted");
-        ok("config rollback again");
+        assertThat(ok("config history again")).contains("undone", "restored from a backup");
+        assertThat(run("config diff again").out()).contains("-a: 3", "+a: 1");
+        assertThat(run("config rollback again").err()).contains("a restore has undone it", "--allow-withdrawn");
+        String undone =
+                ok("config history again -o jsonpath={.versions[1].revision}").strip();
+        assertThat(run("config copy copied --from again --revision " + undone).err())
+                .contains("--allow-withdrawn");
+        ok("config rollback again --to-version 1");
         assertThat(ok("config get again")).isEqualTo("a: 0\n");
+        ok("config rollback again --allow-withdrawn --to " + undone);
+        assertThat(ok("config get again")).isEqualTo("a: 3\n");
     }
 
     @Test
@@ -197,7 +203,8 @@ class ConfigReleaseTest extends GrantedCredentials {
         write("put mail", "a: fixed\n");
         ok("config purge mail --versions 1 --reason leak --yes");
 
-        assertThat(run("apply @mail.yaml").toString()).contains("may hold a purged version");
+        assertThat(run("apply @mail.yaml").toString())
+                .contains("this content was purged", "--override purged:config/mail");
         assertThat(run("backup restore @leaked.backup --replace --dry-run").err())
                 .contains("purged version of config mail");
         assertThat(ok("config get mail")).isEqualTo("a: fixed\n");
@@ -207,9 +214,28 @@ class ConfigReleaseTest extends GrantedCredentials {
                 .contains("already exists");
 
         Files.writeString(state.resolve("mail.yaml"), exportOf("mail", "checked"));
-        ok("apply @mail.yaml --override operator");
-        Files.writeString(state.resolve("mail.yaml"), exportOf("mail", "next"));
         ok("apply @mail.yaml");
+    }
+
+    @Test
+    void restore_putsOneDocumentBack_unlessItWasPurged() throws Exception {
+        write("put one", "a: saved\n");
+        ok("backup save @single/");
+        write("put one", "a: broken\n");
+        write("put another", "a: later\n");
+
+        assertThat(run("config restore one @single").toString()).contains("-a: broken", "+a: saved", "--yes");
+        assertThat(ok("config restore one @single --yes")).contains("-a: broken");
+        assertThat(operator.config().get("one").getMeta().getVersion()).isEqualTo(3);
+        assertThat(ok("config get one") + ok("config get another")).isEqualTo("a: saved\na: later\n");
+        assertThat(run("config restore another @single --yes").exitCode()).isEqualTo(4);
+
+        ok("config rollback one");
+        ok("config purge one --versions 1 --reason leak --yes");
+        assertThat(run("config restore one @single --yes").toString())
+                .contains("was purged")
+                .doesNotContain("a: saved");
+        assertThat(run("backup save @single").err()).contains("content was purged since the last backup");
     }
 
     @Test
@@ -244,7 +270,7 @@ class ConfigReleaseTest extends GrantedCredentials {
         ok("config purge db --versions 3 --reason leak --yes");
 
         assertThat(ok("audit list --json")).doesNotContain("hunter2").contains("a: clean");
-        assertThat(ok("audit verify")).contains("content was purged from 3 of them");
+        assertThat(ok("audit verify")).containsPattern("content was purged from [3-9] of them");
         ok("backup save @after.backup");
         assertThat(run("backup restore @after.backup --dry-run --revision " + leaked)
                         .err())

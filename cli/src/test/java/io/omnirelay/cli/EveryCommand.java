@@ -125,6 +125,7 @@ final class EveryCommand {
             "mesh export",
             "mesh backup save FILE.backup",
             "mesh backup list BACKUP",
+            "mesh config restore mesh BACKUP --yes",
             "mesh backup status BACKUP",
             "mesh backup verify BACKUP",
             "mesh audit verify",

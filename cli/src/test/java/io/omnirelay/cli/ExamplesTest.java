@@ -29,6 +29,7 @@ class ExamplesTest extends GrantedCredentials {
             "console", "It opens a browser or a fixed port, and runs until Ctrl-C.",
             "mesh config sync shop --exec", "It calls systemd, and runs until Ctrl-C.",
             "mesh config copy", "It needs the revision that a diff has shown, and a second registry.",
+            "mesh config restore", "It needs a backup that has the document, and these examples come before the first.",
             "mesh backup restore backups/ --time", "It needs a backup that is two hours old.");
 
     private static final Pattern PATH = Pattern.compile("\\./.*|[\\w-]+(\\.(yml|yaml|backup)|/)");

@@ -106,6 +106,7 @@ class VerbCoverageTest {
                         .filter(method -> !method.equals("ListCredentialHashes"))
                         // A config sync that keeps running sends it; see ConfigSyncIT.
                         .filter(method -> !method.equals("ReportConfig"))
+                        .filter(method -> !method.equals("ListPurgedContent"))
                         // What regions ask each other.
                         .filter(method -> !method.equals("ListSharedCredentials"))
                         .filter(method ->

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -170,6 +171,18 @@ public interface Replica extends AutoCloseable {
 
     /** Writes a checkpoint of the applied state for another member to fetch; the caller deletes it. */
     void checkpoint(Path directory) throws IOException;
+
+    /** Returns the value of {@link StateFunction#purges} for which this member has checked its own files. */
+    default long purgesCompleted() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * Sets how this member fills its open log file, which it must do before it can delete purged content.
+     *
+     * @param append has the leader append a large entry without effect, and returns false if that has failed
+     */
+    default void setLogPadding(BooleanSupplier append) {}
 
     @Override
     void close();

@@ -43,7 +43,7 @@ public record ReplicatedRegistry(RegistryStateMachine machine) implements StateF
     }
 
     @Override
-    public long erasures(StoreView view) {
+    public long purges(StoreView view) {
         return PurgeSteps.finished(view);
     }
 

@@ -31,7 +31,7 @@ public interface StateFunction {
     long lowWatermark(StoreView view);
 
     /** Returns a number that grows whenever content was removed from the state that must not remain in any file. */
-    default long erasures(StoreView view) {
+    default long purges(StoreView view) {
         return 0;
     }
 

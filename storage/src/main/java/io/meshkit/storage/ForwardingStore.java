@@ -41,13 +41,13 @@ public abstract class ForwardingStore extends ForwardingView implements OrderedS
     }
 
     @Override
-    public void eraseOldValues(long request) {
-        store.eraseOldValues(request);
+    public void purgeOldValues(long request) {
+        store.purgeOldValues(request);
     }
 
     @Override
-    public long lastErasure() {
-        return store.lastErasure();
+    public long lastPurge() {
+        return store.lastPurge();
     }
 
     @Override

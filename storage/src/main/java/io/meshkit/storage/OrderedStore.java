@@ -47,13 +47,13 @@ public interface OrderedStore extends StoreView, AutoCloseable {
     /**
      * Rewrites the store's files without the values that were replaced or deleted, which is slow. Open snapshots delay it.
      *
-     * @param request is remembered until the store is copied; see {@link #lastErasure}
+     * @param request is remembered until the store is copied; see {@link #lastPurge}
      * @throws StorageException if that fails, or the disk has too little space for it
      */
-    default void eraseOldValues(long request) {}
+    default void purgeOldValues(long request) {}
 
-    /** Returns the argument of the last finished {@link #eraseOldValues} on these files, or 0. A store without files needs none. */
-    default long lastErasure() {
+    /** Returns the argument of the last finished {@link #purgeOldValues} on these files, or 0. A store without files needs none. */
+    default long lastPurge() {
         return Long.MAX_VALUE;
     }
 

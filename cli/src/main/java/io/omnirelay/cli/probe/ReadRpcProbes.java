@@ -42,8 +42,8 @@ final class ReadRpcProbes {
     /** RPCs that are skipped by default, because they read all records. */
     private static final String EXPENSIVE_RPCS = "HashReplicatedRecords,VerifyReplication";
 
-    /** An RPC that only other regions may call. */
-    private static final String REGION_ONLY_RPC = "ListSharedCredentials";
+    /** The RPCs that other regions may call, but not every reader. */
+    private static final Set<String> REGION_RPCS = Set.of("ListSharedCredentials", "ListPurgedContent");
 
     private static final String NONEXISTENT_NAME = "meshkit-probe-absent";
     private static final List<String> NAME_FIELDS =
@@ -120,7 +120,7 @@ final class ReadRpcProbes {
                 .map(Rpc::of)
                 .filter(rpc -> List.of(kinds).contains(rpc.rule().getKind())
                         && rpc.rule().getScopeValue() <= Scope.SCOPE_READ_VALUE
-                        && !rpc.name().equals(REGION_ONLY_RPC)
+                        && !REGION_RPCS.contains(rpc.name())
                         && !skippedRpcs.contains(rpc.name()))
                 .toList();
     }

@@ -7,12 +7,15 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupEnd;
 import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.CredentialHash;
+import io.meshkit.v1.PurgedContentHash;
 import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.RegistryRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -47,6 +50,8 @@ public final class BackupFile {
         default void credential(CredentialHash hash) {}
 
         default void renewalKey(ByteString key) {}
+
+        default void purgedContent(PurgedContentHash hash) {}
 
         default void entry(AuditEntry entry) {}
     }
@@ -174,6 +179,16 @@ public final class BackupFile {
         return scan().hasTokens;
     }
 
+    /** Returns the hashes of all content that had been purged when the file was saved. */
+    public List<PurgedContentHash> purgedContent() {
+        return scan().purgedContent;
+    }
+
+    /** Returns true if one of its audit entries belongs to a purge, so that earlier files may have purged content. */
+    public boolean recordsPurge() {
+        return scan().recordsPurge;
+    }
+
     /** Returns the trailer of an intact file, with its numbers of records and entries. */
     public BackupEnd end() {
         return scan().end;
@@ -240,6 +255,8 @@ public final class BackupFile {
         OptionalLong revisionBeforeFirstRestore = OptionalLong.empty();
         long lastRestoreRevision;
         boolean hasTokens;
+        boolean recordsPurge;
+        final List<PurgedContentHash> purgedContent = new ArrayList<>();
         /** The revision of the last entry that was read. */
         private long previousRevision;
 
@@ -268,7 +285,15 @@ public final class BackupFile {
         }
 
         @Override
+        public void purgedContent(PurgedContentHash hash) {
+            purgedContent.add(hash);
+        }
+
+        @Override
         public void entry(AuditEntry entry) {
+            recordsPurge |= entry.getPurgedEntriesCount() > 0
+                    || entry.getChangesList().stream()
+                            .anyMatch(change -> change.getAfter().hasConfigPurge());
             firstEntry = firstEntry == null ? entry : firstEntry;
             if (replacesRecords(entry)) {
                 revisionBeforeFirstRestore = OptionalLong.of(revisionBeforeFirstRestore.orElse(previousRevision));

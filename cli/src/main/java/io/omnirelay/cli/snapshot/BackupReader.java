@@ -111,6 +111,7 @@ final class BackupReader {
                 }
                 case CREDENTIALS -> {
                     part.getCredentials().getHashesList().forEach(reader::credential);
+                    part.getCredentials().getPurgedContentList().forEach(reader::purgedContent);
                     if (!part.getCredentials().getRenewalKey().isEmpty()) {
                         reader.renewalKey(part.getCredentials().getRenewalKey());
                     }

@@ -11,6 +11,7 @@ import io.meshkit.v1.BackupHistory;
 import io.meshkit.v1.BackupPart;
 import io.meshkit.v1.BackupRecords;
 import io.meshkit.v1.CredentialHash;
+import io.meshkit.v1.PurgedContentHash;
 import io.meshkit.v1.RegistryRecord;
 import io.omnirelay.internal.secrets.Sha256;
 import java.io.IOException;
@@ -108,6 +109,16 @@ public final class BackupWriter {
         write(BackupPart.newBuilder()
                 .setCredentials(BackupCredentials.newBuilder().setRenewalKey(key))
                 .build());
+    }
+
+    /** Adds one page of the hashes of purged content. All records must be added first. */
+    public void addPurgedContent(List<PurgedContentHash> hashes) throws IOException {
+        records.flush();
+        if (!hashes.isEmpty()) {
+            write(BackupPart.newBuilder()
+                    .setCredentials(BackupCredentials.newBuilder().addAllPurgedContent(hashes))
+                    .build());
+        }
     }
 
     /** Adds an audit entry. All records and credentials must be added first. */

@@ -96,6 +96,7 @@ public final class RecoveryInput {
             }
         });
         flush();
+        LaterPurges.hashesIn(List.of(point.history())).forEach(hash -> add(hash, () -> part.addPurgedContent(hash)));
         usedHashes.forEach(hash -> add(hash, () -> part.addHashes(hash)));
         flush();
         return new Result(tokensLost, renewalKey);

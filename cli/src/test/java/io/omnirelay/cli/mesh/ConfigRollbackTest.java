@@ -44,7 +44,7 @@ class ConfigRollbackTest extends CommandFixture {
     }
 
     @Test
-    void versionNumber_selectsTheVersion_unlessTwoVersionsHaveIt() throws Exception {
+    void versionNumber_selectsTheVersion_alsoOneFromBeforeADeletion() throws Exception {
         put("other", "a");
         put("other", "b");
         put("app", "first");
@@ -59,7 +59,7 @@ class ConfigRollbackTest extends CommandFixture {
 
         ok("delete", "app", "--yes");
         put("app", "again");
-        assertThat(config("rollback", "app", "--to-version", "1").err()).contains("created again", "--to REVISION");
+        assertThat(ok("get", "app", "-o", "jsonpath={.config.meta.version}")).isEqualTo("4");
         ok("rollback", "app", "--to-version", "2");
         assertThat(ok("get", "app")).isEqualTo("second");
     }

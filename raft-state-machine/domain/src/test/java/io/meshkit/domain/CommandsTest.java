@@ -28,6 +28,7 @@ import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.Config;
 import io.meshkit.v1.ContinuePurgeRequest;
 import io.meshkit.v1.CopyCredentialsRequest;
+import io.meshkit.v1.CopyPurgedContentRequest;
 import io.meshkit.v1.DeleteLeadershipRequest;
 import io.meshkit.v1.DropCredentialCopiesRequest;
 import io.meshkit.v1.EndConfigReleaseRequest;
@@ -93,6 +94,7 @@ class CommandsTest {
             AdvanceConfigReleaseRequest.getDescriptor(),
             EndConfigReleaseRequest.getDescriptor(),
             ContinuePurgeRequest.getDescriptor(),
+            CopyPurgedContentRequest.getDescriptor(),
             SettleLeasesRequest.getDescriptor(),
             InstallQuorumKeyRequest.getDescriptor(),
             CompactJournalRequest.getDescriptor(),

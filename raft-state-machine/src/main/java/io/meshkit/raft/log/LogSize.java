@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Measures Ratis's log files to find how much of the log can be purged under a size limit. It is safe to use while
@@ -25,6 +26,11 @@ public final class LogSize {
             newerFilesBytes += size(file);
         }
         return -1;
+    }
+
+    /** Returns the index of the first entry of each file. */
+    public static List<Long> firstIndexes(Path directory) throws IOException {
+        return SegmentFile.list(directory).stream().map(SegmentFile::firstIndex).toList();
     }
 
     private static long size(SegmentFile file) throws IOException {

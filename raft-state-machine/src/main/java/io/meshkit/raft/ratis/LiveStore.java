@@ -5,7 +5,11 @@ import io.meshkit.storage.ForwardingView;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreSnapshot;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,6 +26,8 @@ import java.util.function.LongConsumer;
 final class LiveStore implements AutoCloseable {
     /** Held during a checkpoint, and while a large log entry is being written in several batches (parts). */
     private final ReentrantLock checkpointLock = new ReentrantLock(true);
+
+    private final Set<Path> checkpoints = ConcurrentHashMap.newKeySet();
 
     private volatile Generation currentGeneration;
 
@@ -84,12 +90,24 @@ final class LiveStore implements AutoCloseable {
                 if (StateRows.hasPartialEntry(store)) {
                     throw new StorageException("the store is in the middle of applying a log entry; try again");
                 }
+                checkpoints.removeIf(Files::notExists);
                 store.checkpoint(directory);
+                checkpoints.add(directory);
             });
         } finally {
             checkpointLock.unlock();
         }
         verify(bytes -> {});
+    }
+
+    /** Returns the checkpoints that may not have been deleted yet, including one that is being written. */
+    List<Path> checkpoints() {
+        checkpointLock.lock();
+        try {
+            return List.copyOf(checkpoints);
+        } finally {
+            checkpointLock.unlock();
+        }
     }
 
     /**

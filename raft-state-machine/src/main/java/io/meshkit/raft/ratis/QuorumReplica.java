@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -79,6 +80,7 @@ public final class QuorumReplica implements RatisReplica {
     private final LeaderReadIndex leaderReadIndex;
     private final @Nullable LeaderWatch leaderWatch;
     private final Sweeper sweeper;
+    private final FilePurge filePurge;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** True if this member is the leader and has no commit index left to send. Used only by the sweeper thread. */
@@ -112,12 +114,13 @@ public final class QuorumReplica implements RatisReplica {
                 System::nanoTime,
                 core.executor());
         this.leaderWatch = config.earlyElection() ? watchLeader(probe) : null;
-        // LogHold retains the entries that a slow follower still needs, and LogPurge deletes the others after a
+        // LogHold retains the entries that a slow follower still needs, and LogRetention deletes the others after a
         // snapshot.
         LogHold logHold =
                 new LogHold(division, core.broadcaster(), config.snapshots().logEntriesHeldMax());
-        LogPurge purge = new LogPurge(division.getRaftLog(), LogFiles.directory(config), config.snapshots());
-        core.stateMachine().attach(division, logHold::snapshotPositionLimit, purge::purgeUpTo, this::membership);
+        LogRetention retention =
+                new LogRetention(division.getRaftLog(), LogFiles.directory(config), config.snapshots());
+        core.stateMachine().attach(division, logHold::snapshotPositionLimit, retention::trimUpTo, this::membership);
         core.staleDirectoryCheck().gate().setVotersSupplier(leadership::voters);
         // A periodic task that announces this start to the other members, to detect a data directory restored from an
         // old copy. Each reports the last entry that this member has acknowledged, which must be in the local log.
@@ -135,6 +138,13 @@ public final class QuorumReplica implements RatisReplica {
         // Completes a snapshot install that a leader change has interrupted.
         InstallFinisher installFinisher =
                 new InstallFinisher(core.server(), division, core.stateMachine(), core.executor());
+        this.filePurge = new FilePurge(
+                dependencies.state(),
+                core.liveStore(),
+                core.progress(),
+                division.getRaftLog(),
+                LogFiles.directory(config),
+                admin::createSnapshot);
         this.sweeper = new Sweeper(
                 "raft-sweeper-" + config.self(),
                 System::nanoTime,
@@ -145,12 +155,7 @@ public final class QuorumReplica implements RatisReplica {
                         core.progress()::sweep,
                         snapshotTrigger::snapshotIfDue,
                         installFinisher::sweep,
-                        new FileEraser(
-                                dependencies.state(),
-                                core.liveStore(),
-                                core.progress(),
-                                division.getRaftLog(),
-                                admin::createSnapshot)::sweep,
+                        filePurge::sweep,
                         announcer,
                         core.progressWatch()::checkProgress,
                         now -> core.staleDirectoryCheck().sweep(this::membership, config.self()),
@@ -476,6 +481,16 @@ public final class QuorumReplica implements RatisReplica {
             CorruptionException.findIn(e).ifPresent(dependencies.fatalHandler()::corrupted);
             throw new IOException("the checkpoint could not be written to " + directory, e);
         }
+    }
+
+    @Override
+    public long purgesCompleted() {
+        return filePurge.completed();
+    }
+
+    @Override
+    public void setLogPadding(BooleanSupplier append) {
+        filePurge.setPadding(append);
     }
 
     @Override

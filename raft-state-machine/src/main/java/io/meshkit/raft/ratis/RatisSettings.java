@@ -120,7 +120,7 @@ final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
-        // LogPurge decides what is purged, so Ratis must not wait for more entries to accumulate.
+        // LogRetention decides what is purged, so Ratis must not wait for more entries to accumulate.
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 

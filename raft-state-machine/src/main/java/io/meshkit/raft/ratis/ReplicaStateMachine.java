@@ -107,7 +107,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     private volatile UnaryOperator<LogPosition> snapshotPositionLimit = applied -> applied;
     private volatile BooleanSupplier isFollower = () -> false;
     private volatile LongSupplier commitIndex = () -> RaftLog.INVALID_LOG_INDEX;
-    private volatile LongConsumer logPurger = coveredIndex -> {};
+    private volatile LongConsumer logRetention = coveredIndex -> {};
     private volatile Supplier<Membership> membership = () -> new Membership(List.of(), false, -1);
 
     /** The last log index flushed to disk. Used only by the apply thread. */
@@ -177,7 +177,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         commitIndex = division.getRaftLog()::getLastCommittedIndex;
         isFollower = division.getInfo()::isFollower;
         snapshotPositionLimit = snapshotLimit;
-        logPurger = purgeLog;
+        logRetention = purgeLog;
         membership = members;
     }
 
@@ -328,7 +328,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
     /**
      * Flushes the store, which serves as the snapshot, and purges the log. Always returns an invalid index, because
-     * Ratis would otherwise purge up to the returned one, whereas {@link LogPurge} must decide how much to retain.
+     * Ratis would otherwise purge up to the returned one, whereas {@link LogRetention} must decide how much to retain.
      */
     @Override
     public long takeSnapshot() throws IOException {
@@ -352,7 +352,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
             progress.snapshot(position);
             latestSnapshot = snapshotInfo(position);
         }
-        logPurger.accept(position.index());
+        logRetention.accept(position.index());
         return RaftLog.INVALID_LOG_INDEX;
     }
 

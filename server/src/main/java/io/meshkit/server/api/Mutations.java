@@ -5,8 +5,10 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.kernel.Dedupe;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
@@ -24,9 +26,12 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FileMode;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.SimulateMutationsRequest;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.omnirelay.transport.WireForm;
@@ -80,14 +85,22 @@ public record Mutations(
             // 2. Generate secrets, wrap the request in a command, and validate it.
             PreprocessedRequest preprocessed =
                     rpcs.preprocessorOf(request.getClass()).preprocess(request, caller);
-            Command command = Commands.withPayloadHash(buildCommand(withKnownOptions(preprocessed.request()), caller));
-            requireFeatureLevel(command, deadline);
+            Message known = withKnownOptions(preprocessed.request());
+            if (replica.featureLevel() < FeatureLevel.UNIQUE_VERSIONS) {
+                known = DocumentWrites.beforeFinalization(known, put -> dryRun(rpc, put, caller, deadline));
+            }
+            Command command = Commands.withPayloadHash(buildCommand(known, caller));
+            // The check of a backup is only ever a dry run, so no other member has to understand it.
+            if (!command.getRestore().hasCheck()) {
+                requireFeatureLevel(command, deadline);
+            }
 
             // 3. Get the outcome: from the leader, which has the command replicated and applied, or from a snapshot.
             if (isApplied || Commands.options(command).getDryRun()) {
                 barrier.confirm(deadline);
             }
             long lingerMs = turn == null || isApplied ? 0 : ConnectionBurst.lingerMs(command, deadline.remainingMs());
+            requireNothingPurged(rpc, known, command, caller);
             CommandOutcome outcome = attempt(command, isApplied, false, lingerMs, deadline);
 
             // 4. Repeat a command that was too expensive for its log entry, without keeping ordinary ones waiting.
@@ -142,6 +155,36 @@ public record Mutations(
                             error, caller.name(), caller.caller().credentialLabel(), "SimulateMutations"));
             return response;
         }
+    }
+
+    /** The Raft log has every command that was proposed, so a refusal by the state machine would put the secret back on disk. */
+    private void requireNothingPurged(Rpc rpc, Message request, Command command, Principal caller) {
+        List<String> names = DocumentWrites.namesIn(request);
+        if (names.isEmpty()
+                || Commands.options(command).getDryRun()
+                || !replica.read(view -> names.stream().anyMatch(name -> PurgedHashes.exist(view, name)))
+                || hasStoredOutcome(request, caller)) {
+            return;
+        }
+        // This node may be behind, so any other error is left to the leader.
+        Command trial = Commands.wrap(DocumentWrites.withoutPreconditions(request), caller.caller());
+        ErrorDetail refusal = replica.read(view -> stateMachine.dryRun(view, trial, clock.millis()))
+                .getRejection();
+        if (refusal.getField().equals(PurgedHashes.OVERRIDE_FIELD)) {
+            throw rejection(refusal, rpc, caller);
+        }
+    }
+
+    private ConfigDocument dryRun(Rpc rpc, PutConfigRequest request, Principal caller, Deadline deadline) {
+        barrier.confirm(deadline);
+        Command trial = buildCommand(DocumentWrites.withoutPreconditions(request), caller);
+        CommandOutcome outcome = replica.read(view -> stateMachine.dryRun(view, trial, clock.millis()));
+        if (outcome.hasRejection()) {
+            throw rejection(outcome.getRejection(), rpc, caller);
+        }
+        return Bytes.parse(
+                        ConfigMutationResponse.parser(), outcome.getResponse().toByteArray())
+                .getConfig();
     }
 
     private static void release(TurnQueue.@Nullable Turn turn) {

@@ -1,5 +1,8 @@
 package io.meshkit.server.node;
 
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.RequestIds;
+import io.meshkit.domain.Commands;
 import io.meshkit.domain.config.PurgeSteps;
 import io.meshkit.server.leader.upkeep.JournalRetention;
 import io.meshkit.server.leader.upkeep.LeaderUpkeep;
@@ -12,6 +15,7 @@ import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.RaftSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.security.access.RestoreFile;
+import io.meshkit.v1.Command;
 import io.meshkit.v1.SeedAccessRequest;
 
 /**
@@ -20,6 +24,8 @@ import io.meshkit.v1.SeedAccessRequest;
  * report usage against limits.
  */
 final class CapacityFeature {
+    private static final long PADDING_TIMEOUT_MS = 5_000;
+
     private CapacityFeature() {}
 
     static void register(FeatureContext featureContext) {
@@ -50,6 +56,9 @@ final class CapacityFeature {
                         node.version())
                 .start();
         node.shutdownStack().add("leader maintenance", upkeep);
+        featureContext.replica.setLogPadding(
+                () -> appendPadding(featureContext.nodeServices, config.get(RaftSettings.LOG_SEGMENT_BYTES_MAX)));
+
         CapacityMetrics.register(node.metrics(), featureContext.replica, liveConfig);
         CapacityRpcHandlers capacity = new CapacityRpcHandlers(
                 featureContext.replica,
@@ -61,5 +70,18 @@ final class CapacityFeature {
                 () -> liveConfig.get().get(JournalSettings.WATCH_WATCHERS_MAX),
                 node.clock());
         capacity.addTo(featureContext.rpcs);
+    }
+
+    private static boolean appendPadding(NodeServices services, long logFileBytes) {
+        Command command = Commands.wrapAsSystem(PurgeSteps.padding(logFileBytes), "meshkit:purge");
+        try {
+            return !services.submit(Commands.withRequestId(command, RequestIds.next("purge")), PADDING_TIMEOUT_MS)
+                    .hasRejection();
+        } catch (RegistryException e) {
+            if (!e.code().retryable()) {
+                throw e;
+            }
+            return false;
+        }
     }
 }

@@ -26,7 +26,9 @@ class VerbTableTest {
             "RenewCertificate",
             "a workload certificate",
             "ListSharedCredentials",
-            "the nodes of other regions");
+            "the nodes of other regions",
+            "ListPurgedContent",
+            "mesh.admin, and the nodes of other regions");
 
     @Test
     void table_isWhatTheProtosSay() throws Exception {

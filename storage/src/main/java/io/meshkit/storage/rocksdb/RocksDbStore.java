@@ -54,12 +54,12 @@ public final class RocksDbStore implements OrderedStore {
     private final CountDownLatch freedLatch = new CountDownLatch(1);
     private final NativeRefCount refCount = new NativeRefCount("store", this::free);
     private final OpenReaders readers;
-    private final Erasure erasure;
+    private final TablePurge tablePurge;
 
     private RocksDbStore(Database database, RocksDbOptions options) {
         this.database = database;
         this.options = options;
-        this.erasure = new Erasure(database);
+        this.tablePurge = new TablePurge(database);
         this.readers = new OpenReaders(new ScanCompactions(database, refCount));
     }
 
@@ -170,13 +170,13 @@ public final class RocksDbStore implements OrderedStore {
     }
 
     @Override
-    public void eraseOldValues(long request) {
-        run("compact", () -> erasure.run(request, readers));
+    public void purgeOldValues(long request) {
+        run("compact", () -> tablePurge.run(request, readers));
     }
 
     @Override
-    public long lastErasure() {
-        return erasure.last();
+    public long lastPurge() {
+        return tablePurge.last();
     }
 
     @Override
@@ -252,7 +252,7 @@ public final class RocksDbStore implements OrderedStore {
     @Override
     public void close() {
         refCount.close();
-        erasure.cancel();
+        tablePurge.cancel();
         boolean interrupted = false;
         long waitNanos = options.closeWaitMax().toNanos();
         while (true) {

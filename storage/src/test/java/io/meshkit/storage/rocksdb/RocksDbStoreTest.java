@@ -57,24 +57,24 @@ class RocksDbStoreTest {
     }
 
     @Test
-    void eraseOldValues_waitsForSnapshots_leavesNoFileWithAReplacedValue_andIsRemembered() throws Exception {
+    void purgeOldValues_waitsForSnapshots_leavesNoFileWithAReplacedValue_andIsRemembered() throws Exception {
         String secret = "8fK2qLx7Zp3W";
         try (RocksDbStore store = open()) {
             store.write(new WriteBatch().put(A, of("k"), of(secret)));
             store.flush();
             StoreSnapshot snapshot = store.snapshot();
             store.write(new WriteBatch().put(A, of("k"), of("v")));
-            Thread eraser = Thread.ofPlatform().start(() -> store.eraseOldValues(3));
-            Await.until(() -> eraser.getState() == Thread.State.TIMED_WAITING);
-            assertThat(store.lastErasure()).isZero();
+            Thread purge = Thread.ofPlatform().start(() -> store.purgeOldValues(3));
+            Await.until(() -> purge.getState() == Thread.State.TIMED_WAITING);
+            assertThat(store.lastPurge()).isZero();
             assertThat(allFiles()).contains(secret);
             snapshot.close();
-            eraser.join();
+            purge.join();
 
             assertThat(allFiles()).doesNotContain(secret);
         }
         try (RocksDbStore store = open()) {
-            assertThat(store.lastErasure()).isEqualTo(3);
+            assertThat(store.lastPurge()).isEqualTo(3);
             assertThat(rows(store, A)).containsExactly("k=v");
         }
     }

@@ -1,18 +1,11 @@
 package io.omnirelay.cli.mesh.backup;
 
-import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
-import io.meshkit.domain.config.ConfigPurgeKind;
 import io.meshkit.v1.AuditServiceGrpc;
-import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.CountAuditRequest;
-import io.meshkit.v1.GetQuorumStatusRequest;
-import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RestoreBegin;
 import io.meshkit.v1.RestoreResponse;
@@ -20,11 +13,11 @@ import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.backup.AccessChanges;
 import io.omnirelay.cli.ops.backup.BackupRestorer;
 import io.omnirelay.cli.ops.backup.BackupSaver;
+import io.omnirelay.cli.ops.backup.PurgeCheck;
 import io.omnirelay.cli.ops.backup.RecordScan;
 import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Format;
@@ -35,17 +28,16 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
+import io.omnirelay.cli.snapshot.LaterPurges;
 import io.omnirelay.cli.snapshot.RestorePoint;
-import io.omnirelay.cli.snapshot.RestorePointSelector;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -81,24 +73,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE|DIR", description = "Backup file or directory; - for standard input.")
     Path source;
 
-    @Option(names = "--revision", paramLabel = "N", description = "Revision to restore. Default: the newest.")
-    @Nullable
-    Long revision;
-
-    @Option(
-            names = "--time",
-            paramLabel = "TIME",
-            description = "Restore the last revision up to this time: RFC 3339, or an age such as 2h.")
-    @Nullable
-    String time;
-
-    @Option(
-            names = "--history",
-            paramLabel = "ID",
-            description = "History to restore if the directory has several. Default: the newest of this quorum,"
-                    + " otherwise the newest.")
-    @Nullable
-    String historyId;
+    @Mixin
+    RestorePointFlags pointFlags;
 
     @Option(
             names = "--replace",
@@ -155,40 +131,20 @@ public final class BackupRestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (revision != null && time != null) {
-            throw OptionValues.conflict("--revision", "--time");
-        }
+        pointFlags.check();
         MeshCommand mesh = parent.mesh;
         try (BackupFolder folder = parent.open(source);
                 Session session = Session.ofOneRegion(mesh.global(), mesh.streams(), BackupCommand.TIMEOUT_DEFAULT)
                         .requiringSupportedQuorum()) {
-            GetQuorumStatusResponse status = session.call(
-                    QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
-            RestorePointSelector selector = new RestorePointSelector(
-                    folder,
-                    historyId,
-                    status.getClusterId(),
-                    note -> mesh.streams().err().println(Visible.escapeLine(note)));
-            RestorePoint point = time != null
-                    ? selector.pointAt(session.clock().parsePastTime("--time", time))
-                    : revision != null ? selector.pointAt(revision) : selector.newest();
-            if (time == null
-                    && revision == null
-                    && !point.file().equals(point.history().newest())) {
-                throw RegistryException.precondition(
-                        "nothing was restored, because the newest backup cannot be used",
-                        "To restore the older one from " + Names.format(point.time()) + ", specify --revision "
-                                + point.revision() + ".");
-            }
-            point.verifyDigest();
-            restore(session, point);
+            RestorePoint point = pointFlags.select(folder, session, mesh.streams());
+            restore(session, point, LaterPurges.find(source, folder, point));
         } catch (RecordScan.ConnectionLostException e) {
             throw e.reason();
         }
         return 0;
     }
 
-    private void restore(Session session, RestorePoint point) {
+    private void restore(Session session, RestorePoint point, LaterPurges laterPurges) {
         MeshCommand mesh = parent.mesh;
         Streams streams = mesh.streams();
 
@@ -198,7 +154,7 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         boolean skipsGrants = restorer.preview().getAccessSkipped();
         boolean holdsRecords = restorer.holdsRecords();
         if (!restorePurged) {
-            requireNothingPurged(session, point);
+            new PurgeCheck(session, laterPurges).requireNothingPurged(point);
         }
         // It may be the only copy from before an earlier attempt.
         if (holdsRecords && safetyBackupFile != null && FileKind.of(safetyBackupFile) == FileKind.BACKUP) {
@@ -225,7 +181,7 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         if (holdsRecords) {
             saveCurrentRecords(session);
         }
-        RestoreResponse response = restorer.run();
+        RestoreResponse response = restorer.run(laterPurges, restorePurged);
         accessReport.forEach(streams.err()::println);
         if (mesh.global().format() == Format.TABLE) {
             streams.out()
@@ -268,7 +224,8 @@ public final class BackupRestoreCommand implements Callable<Integer> {
                 : source.toAbsolutePath().normalize().toString();
         return "omnirelay mesh backup restore " + Visible.escapeLine(ShellWord.quote(path)) + " --history "
                 + ShellWord.quote(point.history().id()) + " --revision " + point.revision() + " --replace"
-                + (restoreAccess ? " --restore-access" : "") + (skipLeaseWait ? " --skip-lease-wait" : "");
+                + (restoreAccess ? " --restore-access" : "") + (restorePurged ? " --restore-purged" : "")
+                + (skipLeaseWait ? " --skip-lease-wait" : "");
     }
 
     private List<String> describeAccessChanges(Session session, RestorePoint point, boolean skipsGrants) {
@@ -281,36 +238,6 @@ public final class BackupRestoreCommand implements Callable<Integer> {
         }
         point.forEachRecord(changes::addFromBackup);
         return changes.describe(skipsGrants);
-    }
-
-    private void requireNothingPurged(Session session, RestorePoint point) {
-        Map<String, ConfigPurge> purges = new HashMap<>();
-        try {
-            readCurrent(
-                    session,
-                    List.of(ConfigPurgeKind.CONFIG_PURGE.name()),
-                    record -> purges.put(record.getConfigPurge().getName(), record.getConfigPurge()));
-        } catch (RegistryException e) {
-            // A registry that is being restored answers no reads.
-            return;
-        }
-        if (purges.isEmpty()) {
-            return;
-        }
-        point.forEachRecord(record -> {
-            ConfigDocument config = record.getConfig();
-            ConfigPurge purge = purges.getOrDefault(config.getName(), ConfigPurge.getDefaultInstance());
-            boolean hasPurgedCandidate = ConfigReleases.isRunning(config.getRelease())
-                    && ConfigPurgeKind.covers(
-                            purge, config.getRelease().getCandidate().getModRevision());
-            if (hasPurgedCandidate
-                    || ConfigPurgeKind.covers(
-                            purge, ConfigReleases.current(config).getMeta().getModRevision())) {
-                throw RegistryException.precondition(
-                        "nothing was restored, because the backup has a purged version of config " + config.getName(),
-                        "Restore a later backup. Or add --restore-purged, and then replace and purge the version again.");
-            }
-        });
     }
 
     private void readCurrent(Session session, List<String> kinds, Consumer<RegistryRecord> consumer) {

@@ -24,7 +24,7 @@ final class ApplyFlags {
             split = ",",
             paramLabel = "CHECK:KIND/NAME",
             description = Overrides.HELP + " process (peers with a lease, held shards), set (records of another set),"
-                    + " lockout and unknown-subject. Without a record, operator, process and set apply to all.")
+                    + " lockout, purged and unknown-subject. Without a record, operator, process and set apply to all.")
     List<String> overrideTexts = List.of();
 
     ApplyOptions options() {

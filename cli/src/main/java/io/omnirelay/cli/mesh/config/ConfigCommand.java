@@ -227,6 +227,7 @@ public final class ConfigCommand {
                     @Nullable
                     String file,
             @Mixin LabelFlags labels,
+            @Mixin PurgedFlag purged,
             @Mixin MutationFlags flags) {
         boolean changesLabels = labels.labelsToSet != null || labels.labelsToRemove != null;
         Struct mergePatch;
@@ -246,6 +247,7 @@ public final class ConfigCommand {
                 PatchConfigRequest.newBuilder()
                         .setName(name)
                         .setPatch(mergePatch)
+                        .setAllowPurged(purged.isAllowed)
                         .putAllSetLabels(labels.labelsToSet())
                         .addAllRemoveLabels(labels.labelsToRemove())
                         .build(),

@@ -1,10 +1,10 @@
 package io.omnirelay.cli.mesh.config;
 
-import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ConfigVersionState;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.input.OptionValues;
@@ -18,7 +18,6 @@ import io.omnirelay.transport.internal.formats.Mapping;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,12 +91,13 @@ public final class ConfigDiffCommand implements Callable<Integer> {
             }
             if (file == null && revisions.isEmpty()) {
                 List<ConfigVersion> history = documents.history(name).getVersionsList();
-                // The history is newest first. An aborted candidate was never current, so nothing is compared with it.
-                List<ConfigVersion> changes = Stream.concat(
-                                history.stream().limit(1),
-                                history.stream().skip(1).filter(ConfigReleases::wasCurrent))
-                        .toList();
-                return printDiff(historySide(documents, changes, 1), historySide(documents, changes, 0));
+                ConfigVersion last = history.stream()
+                        .filter(version -> version.getState() != ConfigVersionState.CONFIG_VERSION_STATE_UNDONE)
+                        .findFirst()
+                        .orElse(history.getFirst());
+                return printDiff(
+                        versionSide(documents, last.getPreviousRevision()),
+                        versionSide(documents, last.getDeleted() ? 0 : last.getRevision()));
             }
             ConfigDocument oldVersion =
                     revisions.isEmpty() ? documents.readCurrent(name) : documents.read(name, revisions.getFirst());
@@ -113,7 +113,7 @@ public final class ConfigDiffCommand implements Callable<Integer> {
     }
 
     private int compareWithSource(Documents documents) {
-        ConfigDocument other = source.read(config.mesh, name, revisions.isEmpty() ? null : revisions.getFirst());
+        ConfigDocument other = source.read(config.mesh, name, revisions.isEmpty() ? null : revisions.getFirst(), true);
         ConfigDocument target;
         try {
             target = documents.readCurrent(name);
@@ -141,10 +141,8 @@ public final class ConfigDiffCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private Side historySide(Documents documents, List<ConfigVersion> history, int index) {
-        return index >= history.size() || history.get(index).getDeleted()
-                ? Side.NONE
-                : Side.of(documents.read(name, history.get(index).getRevision()));
+    private Side versionSide(Documents documents, long revision) {
+        return revision == 0 ? Side.NONE : Side.of(documents.read(name, revision));
     }
 
     /**

@@ -46,6 +46,14 @@ public final class CopyCommand implements Callable<Integer> {
     @Mixin
     PlanFlags plan;
 
+    @Option(
+            names = "--allow-withdrawn",
+            description = "Use the version even if its release was aborted, or a restore has undone it.")
+    boolean allowWithdrawn;
+
+    @Mixin
+    PurgedFlag purged;
+
     @Mixin
     MutationFlags flags;
 
@@ -60,15 +68,18 @@ public final class CopyCommand implements Callable<Integer> {
                     "To review the change and get the revision, run: omnirelay mesh config diff "
                             + ShellWord.quote(name) + source.arguments());
         }
-        ConfigDocument content = source.read(config.mesh, name, revision).toBuilder()
+        ConfigDocument content = source.read(config.mesh, name, revision, allowWithdrawn).toBuilder()
                 .setName(name)
                 .build();
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
             if (plan.isGiven()) {
-                documents.release(content, plan.plan(), flags);
+                documents.release(content, plan.plan(), purged, flags);
             } else {
-                documents.write(ConfigAdapter.putRequest(content), documents.findExisting(name), flags.options());
+                documents.write(
+                        ConfigAdapter.putRequest(content).setAllowPurged(purged.isAllowed),
+                        documents.findExisting(name),
+                        flags.options());
             }
         }
         return 0;

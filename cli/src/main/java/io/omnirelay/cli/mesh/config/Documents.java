@@ -4,11 +4,11 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.config.ReleaseHandlers;
+import io.meshkit.domain.config.Rollbacks;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigServiceGrpc;
-import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
@@ -28,7 +28,6 @@ import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.UnifiedDiff;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +41,20 @@ record Documents(MeshCommand mesh, Session session) {
     }
 
     /** Returns the version with this revision. If it is the current one, that needs no right to read the history. */
-    ConfigDocument readReviewed(String name, long revision) {
+    ConfigDocument readReviewed(String name, long revision, boolean allowWithdrawn) {
         return Optional.ofNullable(findExisting(name))
                 .map(ConfigReleases::current)
                 .filter(current -> current.getMeta().getModRevision() == revision)
-                .orElseGet(() -> read(name, revision));
+                .orElseGet(() -> {
+                    GetConfigVersionResponse earlier = getVersion(name, revision);
+                    // The registry that stores the copy may be another one, which cannot know this.
+                    ErrorDetail refusal =
+                            allowWithdrawn ? null : Rollbacks.checkNotWithdrawn(name, earlier.getVersion());
+                    if (refusal != null) {
+                        throw new RegistryException(refusal);
+                    }
+                    return earlier.getConfig();
+                });
     }
 
     ConfigDocument read(String name, long revision) {
@@ -100,10 +108,14 @@ record Documents(MeshCommand mesh, Session session) {
     }
 
     /** Starts to release the content gradually, and prints the result. */
-    void release(ConfigDocument content, ConfigReleasePlan plan, MutationFlags flags) {
+    void release(ConfigDocument content, ConfigReleasePlan plan, PurgedFlag purged, MutationFlags flags) {
         var method = ConfigServiceGrpc.getReleaseConfigMethod();
-        ConfigMutationResponse response =
-                session.call(method, ConfigAdapter.releaseRequest(content, plan), flags.options());
+        ConfigMutationResponse response = session.call(
+                method,
+                ConfigAdapter.releaseRequest(content, plan).toBuilder()
+                        .setAllowPurged(purged.isAllowed)
+                        .build(),
+                flags.options());
         ConfigDocument record = response.getConfig();
         printRelease(response);
         if (ConfigReleases.isRunning(record.getRelease())) {
@@ -137,10 +149,14 @@ record Documents(MeshCommand mesh, Session session) {
     }
 
     private void printPreview(@Nullable ConfigDocument existing, ConfigDocument newDocument, MutationOptions options) {
+        if (options.getDryRun() || options.getRequestApproval()) {
+            printDiff(existing, newDocument);
+        }
+    }
+
+    void printDiff(@Nullable ConfigDocument existing, ConfigDocument newDocument) {
         Streams streams = mesh.streams();
-        if ((options.getDryRun() || options.getRequestApproval())
-                && mesh.global().format() == Format.TABLE
-                && streams.rows() != Streams.Rows.NAMES) {
+        if (mesh.global().format() == Format.TABLE && streams.rows() != Streams.Rows.NAMES) {
             UnifiedDiff.print(
                     UnifiedDiff.diff(
                             existing == null ? "/dev/null" : label(existing),
@@ -151,21 +167,13 @@ record Documents(MeshCommand mesh, Session session) {
         }
     }
 
-    /** @param option the option that selects a version by its revision, for the error if the number is ambiguous */
-    long revisionOfVersion(String name, long versionNumber, String option) {
-        List<Long> revisions = revisionsOfVersion(name, versionNumber);
-        if (revisions.size() == 1) {
-            return revisions.getFirst();
-        }
-        throw revisions.isEmpty()
-                ? RegistryException.of(
-                        ErrorCode.NOT_FOUND,
-                        "version " + versionNumber + " is not in the retained history of config " + name,
-                        historyHint(name))
-                : RegistryException.invalid(
-                        "config " + name + " was created again or restored, so it has a version " + versionNumber
-                                + " at each of the revisions " + revisions,
-                        "Choose one with " + option + " REVISION. " + historyHint(name));
+    GetConfigVersionResponse getByNumber(String name, long number) {
+        return session.call(
+                ConfigServiceGrpc.getGetConfigVersionMethod(),
+                GetConfigVersionRequest.newBuilder()
+                        .setName(name)
+                        .setVersion(number)
+                        .build());
     }
 
     static ListConfigHistoryRequest historyRequest(String name) {
@@ -177,14 +185,6 @@ record Documents(MeshCommand mesh, Session session) {
 
     ListConfigHistoryResponse history(String name) {
         return session.call(ConfigServiceGrpc.getListConfigHistoryMethod(), historyRequest(name));
-    }
-
-    /** Returns the revisions that have this version number. There can be several, as numbers restart after a deletion. */
-    List<Long> revisionsOfVersion(String name, long versionNumber) {
-        return history(name).getVersionsList().stream()
-                .filter(each -> each.getVersion() == versionNumber && !each.getDeleted())
-                .map(ConfigVersion::getRevision)
-                .toList();
     }
 
     /** Fails as a write would, before the user has spent time on it. */

@@ -42,6 +42,9 @@ public final class EditCommand implements Callable<Integer> {
     String name;
 
     @Mixin
+    PurgedFlag purged;
+
+    @Mixin
     MutationFlags flags;
 
     @Override
@@ -112,7 +115,10 @@ public final class EditCommand implements Callable<Integer> {
         ConfigDocument editedDocument =
                 ConfigContent.parse(name, ConfigContent.formatName(original), file.toString(), text);
         String approval = documents
-                .write(ConfigAdapter.putRequest(editedDocument), original, flags.options())
+                .write(
+                        ConfigAdapter.putRequest(editedDocument).setAllowPurged(purged.isAllowed),
+                        original,
+                        flags.options())
                 .getResult()
                 .getApprovalId();
         // A dry run or an approval request does not save the edit, so the file is kept.

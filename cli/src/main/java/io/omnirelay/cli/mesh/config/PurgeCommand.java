@@ -4,6 +4,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.config.ConfigPurgeKind;
 import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ConfigVersionState;
 import io.meshkit.v1.ListConfigHistoryResponse;
 import io.meshkit.v1.PurgeConfigRequest;
 import io.meshkit.v1.PurgeConfigResponse;
@@ -13,8 +15,10 @@ import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.output.Streams;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,11 +34,13 @@ import picocli.CommandLine.ParentCommand;
             "",
             "First store a version without the secret, or delete the document. The history keeps who wrote",
             "each version, when and why. The document's past approval requests lose their content too.",
-            "It needs mesh.admin and --reason, and cannot be undone."
+            "It needs mesh.admin and --reason, and cannot be undone. The registry refuses that content from",
+            "then on. The command fails if a member is down, or has not rewritten its files after 5 minutes."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class PurgeCommand implements Callable<Integer> {
-    private static final long POLL_MS = 200;
+    /** Enough for a node to replace its log file, and to rewrite a store of a few gigabytes. */
+    private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(5);
 
     @ParentCommand
     ConfigCommand config;
@@ -54,20 +60,20 @@ public final class PurgeCommand implements Callable<Integer> {
 
     @Option(
             names = "--all",
-            description = "Purge every version except the current one, also those that config history no longer lists.")
+            description =
+                    "Purge all content but the current one, also from versions that config history no longer lists.")
     boolean all;
 
     @Option(
             names = "--force",
-            description =
-                    "Purge even if the document has no history, for example after a rejected request to create it.")
+            description = "Have the nodes rewrite their files even if the history has nothing to remove.")
     boolean force;
 
     @Mixin
     MutationFlags flags;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         if (all != (versions.isEmpty() && revisions.isEmpty())) {
             throw RegistryException.invalid(
                     "a purge needs either --all, or versions to purge",
@@ -78,27 +84,41 @@ public final class PurgeCommand implements Callable<Integer> {
         }
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
-            PurgeConfigRequest.Builder request =
-                    PurgeConfigRequest.newBuilder().setName(name).setAll(all).addAllRevisions(revisions);
-            versions.forEach(number -> request.addRevisions(documents.revisionOfVersion(name, number, "--revisions")));
-            if (!force && history(session).getVersionsCount() == 0) {
-                throw RegistryException.of(
-                        ErrorCode.NOT_FOUND,
-                        "config " + name + " does not exist, and has no history",
-                        "Check its name. To purge its approval requests and the nodes' files anyway, add --all --force.");
-            }
+            PurgeConfigRequest.Builder request = PurgeConfigRequest.newBuilder()
+                    .setName(name)
+                    .setAll(all)
+                    .setForce(force)
+                    .addAllRevisions(revisions);
+            ListConfigHistoryResponse before = history(session);
+            versions.forEach(number -> request.addRevisions(revisionOf(documents, before, number)));
             flags.confirm("purge", name, config.mesh.streams());
             PurgeConfigResponse response =
                     session.call(ConfigServiceGrpc.getPurgeConfigMethod(), request.build(), flags.options());
-            while (!flags.changesNothing() && history(session).getPurging()) {
-                Thread.sleep(POLL_MS);
+            config.mesh.print(response, () -> print(response, before));
+            if (all
+                    && before.getVersionsList().stream()
+                            .anyMatch(
+                                    version -> version.getState() == ConfigVersionState.CONFIG_VERSION_STATE_CURRENT)) {
+                config.mesh.streams().note("the current version stays, and so do earlier ones with the same content");
             }
-            config.mesh.print(response, () -> print(response, history(session)));
             if (!flags.changesNothing()) {
                 printLimits();
+                new PurgeProgress(config.mesh, session, response.getResult().getRevision())
+                        .await(Objects.requireNonNullElse(config.mesh.global().timeout(), TIMEOUT_DEFAULT));
             }
         }
         return 0;
+    }
+
+    /** A version that is purged already cannot be read, but the history lists it. */
+    private long revisionOf(Documents documents, ListConfigHistoryResponse history, long number) {
+        List<ConfigVersion> listed = history.getVersionsList().stream()
+                .filter(version -> version.getVersion() == number)
+                .toList();
+        return (listed.size() == 1
+                        ? listed.getFirst()
+                        : documents.getByNumber(name, number).getVersion())
+                .getRevision();
     }
 
     private ListConfigHistoryResponse history(Session session) {
@@ -116,7 +136,7 @@ public final class PurgeCommand implements Callable<Integer> {
         Streams streams = config.mesh.streams();
         streams.out().println("config " + name + ": " + MeshCommand.outcome("purged", response.getResult()));
         MeshCommand.printRequirements(response.getResult(), streams);
-        // A dry run shows the history as it would be.
+        // The content is removed in the background, so this shows the history as it will be.
         Tables.CONFIG_VERSIONS.print(
                 history.getVersionsList().stream()
                         .map(version -> version.toBuilder()
@@ -132,12 +152,10 @@ public final class PurgeCommand implements Callable<Integer> {
         streams.flush();
         streams.err().print("""
                 Change the password or key now: whoever could read the document may have it.
-                No read in this region returns the content any more. Other regions follow as they replicate, and each running
-                node rewrites its files, normally within a minute. A node that is down does so when it is back.
                 The purge does not reach:
-                - other versions and documents with the same text, or labels and reasons;
-                - earlier backups and exports, and copies of data directories, such as damaged data that a node has set aside;
-                - the files, caches and logs of instances that received the content.
+                  - other documents, versions that differ in any byte, labels and reasons;
+                  - earlier backups and exports, and copies of data directories. Save a new backup, and then delete them;
+                  - the files, caches and logs of instances that received the content.
                 """);
     }
 }

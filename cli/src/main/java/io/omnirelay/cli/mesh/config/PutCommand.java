@@ -62,6 +62,9 @@ public final class PutCommand implements Callable<Integer> {
     LabelFlags labels;
 
     @Mixin
+    PurgedFlag purged;
+
+    @Mixin
     MutationFlags flags;
 
     @Override
@@ -88,6 +91,7 @@ public final class PutCommand implements Callable<Integer> {
         try {
             documents.write(
                     ConfigAdapter.putRequest(local.parse(name, existing))
+                            .setAllowPurged(purged.isAllowed)
                             .putAllSetLabels(labels.labelsToSet())
                             .addAllRemoveLabels(labels.labelsToRemove()),
                     existing,

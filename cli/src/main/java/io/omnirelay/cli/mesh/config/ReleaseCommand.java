@@ -43,6 +43,9 @@ public final class ReleaseCommand implements Callable<Integer> {
     PlanFlags plan;
 
     @Mixin
+    PurgedFlag purged;
+
+    @Mixin
     MutationFlags flags;
 
     @Override
@@ -60,6 +63,7 @@ public final class ReleaseCommand implements Callable<Integer> {
                 documents.release(
                         local == null ? ConfigReleases.candidate(record) : local.parse(name, record),
                         isRunning ? plan.applyTo(record.getRelease().getPlan()) : plan.plan(),
+                        purged,
                         flags);
             } else {
                 throw OptionValues.missing(

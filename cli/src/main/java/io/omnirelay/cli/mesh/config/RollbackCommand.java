@@ -5,13 +5,11 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigVersion;
-import io.omnirelay.cli.adapters.ConfigAdapter;
+import io.meshkit.v1.PutConfigRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.mesh.FirstAttempt;
 import io.omnirelay.cli.mesh.MutationFlags;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,6 +52,14 @@ public final class RollbackCommand implements Callable<Integer> {
     @Nullable
     Long targetVersion;
 
+    @Option(
+            names = "--allow-withdrawn",
+            description = "Use the version even if its release was aborted, or a restore has undone it.")
+    boolean allowWithdrawn;
+
+    @Mixin
+    PurgedFlag purged;
+
     @Mixin
     MutationFlags flags;
 
@@ -62,94 +68,81 @@ public final class RollbackCommand implements Callable<Integer> {
         if (targetRevision != null && targetVersion != null) {
             throw OptionValues.conflict("--to", "--to-version");
         }
-        if (targetRevision == null && targetVersion == null) {
-            undoLastChange();
-            return 0;
-        }
-        long requestedNumber = targetRevision != null ? targetRevision : Objects.requireNonNull(targetVersion);
-        if (requestedNumber < 1) {
+        Long number = targetRevision != null ? targetRevision : targetVersion;
+        if (number != null && number < 1) {
             throw OptionValues.invalid(
                     targetRevision != null ? "--to" : "--to-version",
-                    Long.toString(requestedNumber),
+                    number.toString(),
                     "a number from omnirelay mesh config history");
         }
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
-            ConfigDocument oldDocument = targetRevision != null
-                    ? readRevision(documents, targetRevision)
-                    : session.client()
-                            .config()
-                            .version(name, documents.revisionOfVersion(name, requestedNumber, "--to"));
-            ConfigDocument existing = documents.findExisting(name);
-            long versionNumber = oldDocument.getMeta().getVersion();
-            // The value of --to is also a valid version number, so the user may have confused the two.
-            if (versionNumber != requestedNumber
-                    && existing != null
-                    && requestedNumber <= existing.getMeta().getVersion()) {
-                config.mesh
-                        .streams()
-                        .note("revision " + requestedNumber + " is version " + versionNumber + "; for version "
-                                + requestedNumber + ", use --to-version " + requestedNumber);
+            ConfigDocument existing = FirstAttempt.find(session, flags, "config", name)
+                    .map(change -> change.getBefore().getConfig())
+                    .or(() -> documents.readIfAllowed(name))
+                    .filter(ConfigDocument::hasMeta)
+                    .orElse(null);
+            Documents.requireNoRelease(existing);
+            long revision;
+            if (targetRevision != null) {
+                revision = checkRevision(documents, targetRevision, existing);
+            } else if (targetVersion != null) {
+                revision =
+                        documents.getByNumber(name, targetVersion).getVersion().getRevision();
+            } else {
+                revision = previousRevision(documents, existing);
             }
-            // The labels come from the old version only if the document does not exist.
             flags.createsOnly = existing == null && flags.ifMatch.isEmpty();
-            restore(documents, oldDocument, existing);
+            documents.write(
+                    PutConfigRequest.newBuilder()
+                            .setName(name)
+                            .setFromRevision(revision)
+                            .setAllowWithdrawn(allowWithdrawn)
+                            .setAllowPurged(purged.isAllowed),
+                    existing,
+                    flags.options());
         }
         return 0;
     }
 
-    private void undoLastChange() {
-        try (Session session = config.mesh.session()) {
-            Documents documents = new Documents(config.mesh, session);
-            ConfigDocument existing = documents.findExisting(name);
-            Documents.requireNoRelease(existing);
-            List<ConfigVersion> newestFirst = session.client().config().history(name).stream()
-                    // The history also has the versions that restoring a backup has undone.
-                    .dropWhile(version -> existing != null
-                            && version.getRevision()
-                                    != ConfigReleases.current(existing)
-                                            .getMeta()
-                                            .getModRevision())
-                    .toList();
-            if (newestFirst.size() < 2 || newestFirst.get(1).getDeleted()) {
-                throw RegistryException.precondition(
-                        "config " + name + " has no previous version, because it has not changed since it was created",
-                        Documents.historyHint(name));
-            }
-            ConfigVersion current = newestFirst.getFirst();
-            ConfigVersion previous = newestFirst.get(1);
-            // A change that someone else applies in the meantime must not be overwritten.
-            if (current.getDeleted()) {
-                flags.createsOnly = true;
-            } else if (flags.ifMatch.isEmpty()) {
-                // A release changes the etag without making a new current version.
-                flags.ifMatch =
-                        Long.toString(existing != null ? existing.getMeta().getModRevision() : current.getRevision());
-            }
-            config.mesh
-                    .streams()
-                    .note("the previous version is " + previous.getVersion() + ", at revision "
-                            + previous.getRevision());
-            restore(documents, session.client().config().version(name, previous.getRevision()), existing);
+    private long previousRevision(Documents documents, @Nullable ConfigDocument existing) {
+        ConfigVersion last = existing == null
+                ? documents.history(name).getVersions(0)
+                : documents
+                        .getVersion(
+                                name, ConfigReleases.current(existing).getMeta().getModRevision())
+                        .getVersion();
+        // A restore removes a document without a deletion.
+        long revision = existing == null && !last.getDeleted() ? last.getRevision() : last.getPreviousRevision();
+        if (revision == 0) {
+            throw RegistryException.precondition(
+                    "config " + name + " has no previous version, because it has not changed since it was created",
+                    Documents.historyHint(name));
         }
+        if (existing != null) {
+            // A change that someone else applies in the meantime must not be overwritten.
+            flags.requireUnchanged(existing.getMeta());
+        }
+        long number = documents.getVersion(name, revision).getVersion().getVersion();
+        config.mesh.streams().note("the previous version is " + number + ", at revision " + revision);
+        return revision;
     }
 
-    /** The labels stay unchanged, unless the document was deleted: then the old version's labels are restored. */
-    private void restore(Documents documents, ConfigDocument oldDocument, @Nullable ConfigDocument existing) {
-        documents.write(
-                ConfigAdapter.putRequest(oldDocument)
-                        .putAllSetLabels(
-                                existing == null ? oldDocument.getMeta().getLabelsMap() : Map.of()),
-                existing,
-                flags.options());
-    }
-
-    private ConfigDocument readRevision(Documents documents, long revision) {
+    /** Returns the revision, after pointing out that the user may have meant the version with that number. */
+    private long checkRevision(Documents documents, long revision, @Nullable ConfigDocument existing) {
+        boolean mayBeANumber =
+                existing != null && revision <= existing.getMeta().getVersion();
         try {
-            return documents.session().client().config().version(name, revision);
+            long number = documents.getVersion(name, revision).getVersion().getVersion();
+            if (mayBeANumber && number != revision) {
+                config.mesh
+                        .streams()
+                        .note("revision " + revision + " is version " + number + "; for version " + revision
+                                + ", use --to-version " + revision);
+            }
+            return revision;
         } catch (RegistryException e) {
-            boolean isUnknown = e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.COMPACTED;
-            if (!isUnknown || documents.revisionsOfVersion(name, revision).isEmpty()) {
+            if (e.code() != ErrorCode.NOT_FOUND || !mayBeANumber) {
                 throw e;
             }
             throw RegistryException.of(

@@ -30,14 +30,14 @@ final class SourceFlags {
     }
 
     /** Reads a version of the other document, by default the current one. */
-    ConfigDocument read(MeshCommand mesh, String targetName, @Nullable Long revision) {
+    ConfigDocument read(MeshCommand mesh, String targetName, @Nullable Long revision, boolean allowWithdrawn) {
         String source = Objects.requireNonNullElse(name, targetName);
         try (Session session =
                 context == null ? mesh.session() : Session.ofContext(mesh.global(), mesh.streams(), context)) {
             Documents documents = new Documents(mesh, session);
             return revision == null
                     ? ConfigReleases.current(documents.readCurrent(source))
-                    : documents.readReviewed(source, revision);
+                    : documents.readReviewed(source, revision, allowWithdrawn);
         }
     }
 

@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.tables;
 
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ConfigVersionState;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.PeerVersions;
 import io.meshkit.v1.RecordChange;
@@ -89,6 +90,9 @@ public final class Tables {
     private Tables() {}
 
     private static String state(ConfigVersion version) {
+        if (version.getState() == ConfigVersionState.CONFIG_VERSION_STATE_UNDONE && !version.getPurged()) {
+            return "undone";
+        }
         String release = switch (version.getReleaseState()) {
             case CONFIG_RELEASE_STATE_RUNNING -> "candidate";
             case CONFIG_RELEASE_STATE_PROMOTED, CONFIG_RELEASE_STATE_ABORTED -> Names.format(version.getReleaseState());

@@ -16,6 +16,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.StorableConfig;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.snapshot.LaterPurges;
 import io.omnirelay.cli.snapshot.RestorePoint;
 import io.omnirelay.transport.internal.MessageNesting;
 import java.util.concurrent.locks.LockSupport;
@@ -38,7 +39,7 @@ public final class BackupRestorer {
     private final RestoreBegin beginRequest;
     private final MutationOptions options;
     private final String restoreId;
-    private RestorePart.Builder part = RestorePart.newBuilder();
+    private final RestorePart.Builder part = RestorePart.newBuilder();
     private int partBytes;
     private long partCount;
     private long recordCount;
@@ -110,11 +111,17 @@ public final class BackupRestorer {
     /**
      * Runs the whole restore.
      *
+     * @param allowPurged whether to restore documents that were purged
      * @return the response to the final request
      */
-    public RestoreResponse run() {
+    public RestoreResponse run(LaterPurges laterPurges, boolean allowPurged) {
         try {
             var unused = begin();
+            laterPurges
+                    .hashParts()
+                    .forEach(hashes -> send(RestoreRequest.newBuilder()
+                            .setPart(hashes.toBuilder().setNumber(++partCount))));
+            part.setAllowPurged(allowPurged);
             restorePoint.forEachRecord(record -> add(limitNesting(record)));
             flush();
             return finish();
@@ -155,7 +162,7 @@ public final class BackupRestorer {
         if (partBytes > 0) {
             recordCount += part.getRecordsCount();
             send(RestoreRequest.newBuilder().setPart(part.setNumber(++partCount)));
-            part = RestorePart.newBuilder();
+            part.clearRecords();
             partBytes = 0;
             progress.show("restoring: " + recordCount + " records");
         }

@@ -232,11 +232,15 @@ public final class BackupSaver {
                 BackupFile increment = BackupFile.open(
                         pendingFile.write(Access.OWNER_ONLY, out -> backupStreamer.writeIncrement(out, start)), name);
                 SavedHistory extendedHistory = history.withFile(increment);
-                if (extendedHistory.isRestorable(increment)) {
+                if (!increment.recordsPurge() && extendedHistory.isRestorable(increment)) {
                     extendedHistory.verify(increment);
                     return increment;
                 }
-                streams.err().println("note: the registry was restored since the last backup; saving a full backup");
+                // After a purge, the new backup must not need the earlier files, which have the content.
+                streams.err()
+                        .println("note: "
+                                + (increment.recordsPurge() ? "content was purged" : "the registry was restored")
+                                + " since the last backup; saving a full backup");
             } catch (RegistryException e) {
                 if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.CORRUPTION) {
                     throw e;

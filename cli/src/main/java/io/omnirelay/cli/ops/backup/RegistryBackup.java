@@ -15,6 +15,8 @@ import io.meshkit.v1.GetStateHashResponse;
 import io.meshkit.v1.ListAuthoritiesRequest;
 import io.meshkit.v1.ListCredentialHashesRequest;
 import io.meshkit.v1.ListCredentialHashesResponse;
+import io.meshkit.v1.ListPurgedContentRequest;
+import io.meshkit.v1.ListPurgedContentResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.common.Session;
@@ -215,6 +217,7 @@ final class RegistryBackup {
     private void writeHashesAndAudit(BackupWriter writer, PrintStream out, BackupHeader header) throws IOException {
         if (withTokens) {
             writeTokenHashes(writer);
+            writePurgedContent(writer);
         }
         long[] entries = {0};
         auditReader.forEach(header.getHistoryAfter() + 1, header.getRevision(), entry -> {
@@ -241,6 +244,26 @@ final class RegistryBackup {
             }
             key = page.getNextKey();
         } while (!key.isEmpty());
+    }
+
+    private void writePurgedContent(BackupWriter writer) throws IOException {
+        ListPurgedContentRequest.Builder request = ListPurgedContentRequest.newBuilder();
+        do {
+            ListPurgedContentResponse page;
+            try {
+                page = session.call(SnapshotServiceGrpc.getListPurgedContentMethod(), request.build());
+            } catch (RegistryException e) {
+                // A role that lists the RPCs of a backup may be older than this one.
+                if (e.code() != ErrorCode.FORBIDDEN) {
+                    throw e;
+                }
+                err.println("warning: the backup lacks the hashes of purged content: "
+                        + Visible.escapeLine(e.detail().getMessage()));
+                return;
+            }
+            writer.addPurgedContent(page.getHashesList());
+            request.setFromKey(page.getNextKey());
+        } while (!request.getFromKey().isEmpty());
     }
 
     private interface Step {

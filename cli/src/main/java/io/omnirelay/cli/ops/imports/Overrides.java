@@ -2,6 +2,7 @@ package io.omnirelay.cli.ops.imports;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.decisions.LaterDecisions;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.ErrorDetail;
@@ -27,6 +28,7 @@ public final class Overrides {
         PROCESS(List.of()),
         SET(List.of()),
         LOCKOUT(List.of("allowLockout", "force")),
+        PURGED(List.of(PurgedHashes.OVERRIDE_FIELD)),
         UNKNOWN_SUBJECT(List.of("allowUnknownSubject"));
 
         @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
@@ -58,7 +60,7 @@ public final class Overrides {
     public static Overrides parse(List<String> texts, boolean isApply) {
         List<Check> checks = isApply
                 ? List.of(Check.values())
-                : List.of(Check.DECISION, Check.OPERATOR, Check.LOCKOUT, Check.UNKNOWN_SUBJECT);
+                : List.of(Check.DECISION, Check.OPERATOR, Check.LOCKOUT, Check.PURGED, Check.UNKNOWN_SUBJECT);
         return new Overrides(texts.stream().map(text -> parse(text, checks)).toList());
     }
 

@@ -288,6 +288,7 @@ public final class Grants implements Authority {
      * Returns an error unless the caller may use the RPC on the record. If the record is missing, only its name can be
      * matched, so a caller whose bindings depend on other fields is denied and does not learn that it is missing.
      */
+    @Override
     public <T extends Message> @Nullable ErrorDetail checkAccess(
             RpcRule rule, RecordRef<T> ref, @Nullable T record, long timeMs) {
         if (!Visibility.canBeNarrowed(ref.kind()) && rule.kind() == VerbKind.VERB_KIND_READ) {

@@ -19,8 +19,10 @@ import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.RecordMeta;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +78,15 @@ public final class ConfigHandlers {
 
     private static void checkPut(PutConfigRequest request, Check check) {
         check.id("name", request.getName());
-        ConfigChecks.checkOneContent(request.hasDocument(), request.hasText(), check);
+        if (request.getFromRevision() == 0) {
+            ConfigChecks.checkOneContent(request.hasDocument(), request.hasText(), check);
+        } else {
+            check.that(
+                    request.getFromRevision() > 0 && !request.hasDocument() && !request.hasText(),
+                    "fromRevision",
+                    "a rollback needs a positive revision, and neither document nor text",
+                    "Specify only the revision of a version in the history.");
+        }
         check.that(
                 !request.hasText() || !CONFIG.isSystemRecord(request.getName()),
                 () -> Errors.invalid(
@@ -95,12 +105,30 @@ public final class ConfigHandlers {
         if (current != null) {
             config.setMeta(current.getMeta());
         }
-        if (request.hasDocument()) {
+        if (request.getFromRevision() > 0) {
+            Version source = ConfigHistory.findByRevision(context.view(), request.getName(), request.getFromRevision());
+            ErrorDetail refusal = Rollbacks.check(context, request, current, source);
+            if (refusal != null) {
+                return Decision.refuse(refusal);
+            }
+            ConfigDocument earlier = EncodedDocuments.toParsedForm(
+                    Objects.requireNonNull(source).content().orElseThrow());
+            config = earlier.toBuilder()
+                    .setMeta(
+                            current != null
+                                    ? current.getMeta()
+                                    : RecordMeta.newBuilder()
+                                            .putAllLabels(earlier.getMeta().getLabelsMap())
+                                            .build());
+        } else if (request.hasDocument()) {
             config.setDocument(request.getDocument());
         } else {
             config.setText(ConfigKind.withDefaultFormat(request.getText()));
         }
-        return putWithLabels(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), new Check());
+        ErrorDetail purged = PurgedHashes.checkWrite(context, config.build(), current, request.getAllowPurged());
+        return purged != null
+                ? Decision.refuse(purged)
+                : putWithLabels(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), new Check());
     }
 
     private static Decision<ConfigDocument> patch(
@@ -123,7 +151,10 @@ public final class ConfigHandlers {
                     "config " + config.getName() + " is a text document, which cannot be patched",
                     "Replace it with PutConfig, 'omnirelay mesh config put' or 'omnirelay mesh config edit'."));
         }
-        return putWithLabels(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), check);
+        ErrorDetail purged = PurgedHashes.checkWrite(context, config.build(), current, request.getAllowPurged());
+        return purged != null
+                ? Decision.refuse(purged)
+                : putWithLabels(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), check);
     }
 
     /** Applies the label changes and stores the document, unless validation or its schema rules have found an error. */

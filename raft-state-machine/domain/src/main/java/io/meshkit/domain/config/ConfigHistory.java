@@ -3,11 +3,12 @@ package io.meshkit.domain.config;
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 
 import io.meshkit.api.ConfigReleases;
+import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedDocuments;
-import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -20,18 +21,14 @@ import io.meshkit.storage.Table;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigRelease;
-import io.meshkit.v1.ConfigReleaseState;
-import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ConfigVersionRow;
 import io.meshkit.v1.RecordChange;
-import io.meshkit.v1.RecordMeta;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,101 +40,113 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigHistory {
     private static final int MAX_VERSIONS = DomainLimits.CONFIG_VERSIONS_KEPT;
+    private static final long SCAN_BYTES_MAX = 8 << 20;
 
     private ConfigHistory() {}
 
-    /**
-     * One version of a document.
-     *
-     * @param config the document, whose JSON content is not parsed; null for a deletion
-     */
-    public record Version(ConfigVersion summary, @Nullable ConfigDocument config) {}
-
     /** Returns the versions, newest first; empty if the document has neither a record nor a history. */
     public static List<Version> listVersions(StoreView view, String name) {
-        // Keyed by revision. A version that is first seen as the current record, or as the "before" value of a later
-        // change, lacks the author's reason. If its own entry is found, that supplies the reason and the position.
-        SequencedMap<Long, Version> versions = new LinkedHashMap<>();
-        ConfigDocument stored = ConfigKind.find(view, name);
-        if (stored != null) {
-            ConfigRelease release = EncodedDocuments.releaseOf(stored);
-            if (ConfigReleases.isRunning(release)) {
-                add(versions, toRow(EncodedDocuments.candidateVersion(stored), release));
-            }
-            add(versions, toRow(EncodedDocuments.currentVersion(stored), ""));
-        }
-        try (Cursor index = newestFirst(view, Tables.INDEX, journalPrefix(name))) {
-            while (versions.size() <= MAX_VERSIONS && index.next()) {
-                addVersionsFromJournalEntry(view, name, RowKeys.revisionOf(index.key()), versions);
-            }
-        }
-        try (Cursor rows = newestFirst(view, Tables.HISTORY, historyPrefix(name))) {
-            while (versions.size() <= MAX_VERSIONS && rows.next()) {
-                add(versions, EncodedDocuments.readConfigVersion(rows.value()));
-            }
-        }
-        return versions.values().stream().limit(MAX_VERSIONS).toList();
+        return VersionScan.until(view, name, scan -> scan.size() > MAX_VERSIONS).versions().stream()
+                .limit(MAX_VERSIONS)
+                .toList();
     }
 
-    /** Returns the document as written at that revision, or null if there is no such version or it is not retained. */
-    public static @Nullable ConfigDocument getAtRevision(StoreView view, String name, long revision) {
+    /** Returns the version with this revision, or null if there is none or it is not retained. */
+    public static @Nullable Version findByRevision(StoreView view, String name, long revision) {
+        return VersionScan.until(view, name, scan -> scan.hasPassed(revision) || isLong(scan)).versions().stream()
+                .filter(version -> version.config() != null && version.summary().getRevision() == revision)
+                .findFirst()
+                .or(() -> firstVersionFrom(view, name, revision)
+                        .filter(found -> found.summary().getRevision() == revision))
+                .orElse(null);
+    }
+
+    /**
+     * Returns the document as written at that revision, or null. The purges of feature level 7 are replayed with this,
+     * so it finds only the version that the revision's own entry has, or one that {@link #listVersions} returns.
+     */
+    static @Nullable ConfigDocument getAtRevision(StoreView view, String name, long revision) {
         AuditEntry entry = Journal.get(view, revision);
-        for (RecordChange change : entry == null ? List.<RecordChange>of() : entry.getChangesList()) {
-            ConfigDocument after = change.getAfter().getConfig();
-            if (after.getName().equals(name) && revision(after) == revision) {
-                boolean startsRelease =
-                        EncodedDocuments.releaseOf(after).getCandidate().getModRevision() == revision;
-                return startsRelease
+        return Stream.ofNullable(entry)
+                .flatMap(each -> changesOf(each, name))
+                .map(change -> change.getAfter().getConfig())
+                .filter(after -> revision(after) == revision)
+                .map(after -> EncodedDocuments.releaseOf(after).getCandidate().getModRevision() == revision
                         ? EncodedDocuments.candidateVersion(after)
-                        : EncodedDocuments.currentVersion(after);
-            }
-        }
-        // A version replicated from another region keeps that region's revision number, so its local journal entry has
-        // a different number. Search all versions for it.
-        for (Version version : listVersions(view, name)) {
-            if (version.config() != null && version.summary().getRevision() == revision) {
-                return version.config();
-            }
-        }
-        return null;
+                        : EncodedDocuments.currentVersion(after))
+                .findFirst()
+                .or(() -> listVersions(view, name).stream()
+                        .filter(version -> version.summary().getRevision() == revision)
+                        .flatMap(version -> Stream.ofNullable(version.config()))
+                        .findFirst())
+                .orElse(null);
     }
 
-    private static void addVersionsFromJournalEntry(
-            StoreView view, String name, long revision, SequencedMap<Long, Version> versions) {
-        byte[] row = view.get(Tables.JOURNAL, RowKeys.journal(revision));
-        if (row == null) {
-            return;
+    /** Returns the versions with this number, newest first. Only 0.7.0 and earlier releases have used one twice. */
+    static List<Version> findByNumber(StoreView view, String name, long number) {
+        VersionScan scan = VersionScan.until(view, name, ConfigHistory::isLong);
+        List<Version> found = scan.versions().stream()
+                .filter(version -> version.summary().getVersion() == number)
+                .toList();
+        if (!found.isEmpty() || scan.isComplete()) {
+            return found;
         }
-        AuditEntry entry = JournalRows.parse(row);
-        for (RecordChange change : entry.getChangesList()) {
-            if (!change.getKind().equals(CONFIG.name()) || !change.getName().equals(name)) {
-                continue;
-            }
-            if (change.hasAfter()) {
-                versionMadeBy(change, entry).ifPresent(version -> add(versions, version));
+        // The numbers ascend with the revisions, so a binary search finds an older one.
+        long low = 0;
+        for (long high = FencingFloor.MAX; low < high; ) {
+            long middle = (low + high) >>> 1;
+            if (firstVersionFrom(view, name, middle)
+                    .filter(version -> version.summary().getVersion() < number)
+                    .isPresent()) {
+                low = middle + 1;
             } else {
-                // Key a deletion by its negated local revision, because a version replicated from another region could
-                // have the same revision number.
-                versions.put(-revision, toDeletionVersion(entry));
+                high = middle;
             }
-            if (change.hasBefore()) {
-                ConfigDocument before =
-                        EncodedDocuments.currentVersion(change.getBefore().getConfig());
-                versions.putIfAbsent(revision(before), toVersion(toRow(before, "")));
-            }
+        }
+        return firstVersionFrom(view, name, low)
+                .filter(version -> version.summary().getVersion() == number)
+                .stream()
+                .toList();
+    }
+
+    /** Ends a scan that has read as much as one call may. */
+    static boolean isLong(VersionScan scan) {
+        return scan.size() > MAX_VERSIONS && scan.bytesRead() > SCAN_BYTES_MAX;
+    }
+
+    /** Returns the newest version that the document had after its first entry from this revision on. It has no state. */
+    private static Optional<Version> firstVersionFrom(StoreView view, String name, long revision) {
+        byte[] prefix = journalPrefix(name);
+        try (Cursor index = view.scan(Tables.INDEX, RowKeys.withRevision(prefix, revision), Keys.prefixEnd(prefix))) {
+            AuditEntry entry = index.next() ? Journal.get(view, RowKeys.revisionOf(index.key())) : null;
+            return Stream.ofNullable(entry)
+                    .flatMap(each -> changesOf(each, name))
+                    .map(change -> (change.hasAfter() ? change.getAfter() : change.getBefore()).getConfig())
+                    .map(record -> ConfigReleases.isRunning(EncodedDocuments.releaseOf(record))
+                            ? EncodedDocuments.candidateVersion(record)
+                            : EncodedDocuments.currentVersion(record))
+                    .map(version -> Version.of(toRow(version, "")))
+                    .findFirst();
         }
     }
 
-    private static void add(SequencedMap<Long, Version> versions, ConfigVersionRow row) {
-        Version newer = versions.get(revision(row.getConfig()));
-        // A restore can bring a candidate back, so its release can end more than once. The latest state counts.
-        if (newer == null || newer.summary().getReleaseState() == ConfigReleaseState.CONFIG_RELEASE_STATE_UNSPECIFIED) {
-            versions.putLast(revision(row.getConfig()), toVersion(row));
-        }
+    static Stream<RecordChange> changesOf(AuditEntry entry, String name) {
+        return entry.getChangesList().stream()
+                .filter(change -> change.getKind().equals(CONFIG.name())
+                        && change.getName().equals(name));
+    }
+
+    /** Stores a version that has no entry in the journal, and drops the oldest rows. */
+    static void addRow(CommandContext context, ConfigDocument version) {
+        byte[] prefix = historyPrefix(version.getName());
+        context.putRow(Tables.HISTORY, RowKeys.withRevision(prefix, revision(version)), toRow(version, ""));
+        newestRevisions(context.view(), Tables.HISTORY, prefix, Integer.MAX_VALUE).stream()
+                .skip(MAX_VERSIONS)
+                .forEach(old -> context.deleteRow(Tables.HISTORY, RowKeys.withRevision(prefix, old)));
     }
 
     /** Returns the version that a change adds to the history. A candidate is added when its release ends. */
-    private static Optional<ConfigVersionRow> versionMadeBy(RecordChange change, AuditEntry entry) {
+    static Optional<ConfigVersionRow> versionMadeBy(RecordChange change, AuditEntry entry) {
         ConfigDocument after = change.getAfter().getConfig();
         ConfigDocument before = change.getBefore().getConfig();
         ConfigRelease release = EncodedDocuments.releaseOf(after);
@@ -163,6 +172,7 @@ public final class ConfigHistory {
     static void moveToHistoryTable(Overlay overlay, List<AuditEntry> compactedEntries, int featureLevel) {
         TreeMap<String, TreeMap<Long, ConfigVersionRow>> rowsByDocument = new TreeMap<>();
         TreeSet<String> deletedNames = new TreeSet<>();
+        TreeMap<String, Long> lastRevisions = new TreeMap<>();
         for (AuditEntry entry : compactedEntries) {
             for (RecordChange change : entry.getChangesList()) {
                 if (!change.getKind().equals(CONFIG.name())) {
@@ -170,6 +180,11 @@ public final class ConfigHistory {
                 }
                 TreeMap<Long, ConfigVersionRow> rows =
                         rowsByDocument.computeIfAbsent(change.getName(), documentName -> new TreeMap<>());
+                lastRevisions.put(
+                        change.getName(),
+                        Math.max(
+                                entry.getRevision(),
+                                revision((change.hasAfter() ? change.getAfter() : change.getBefore()).getConfig())));
                 if (!change.hasAfter()) {
                     deletedNames.add(change.getName());
                     rows.clear();
@@ -183,21 +198,32 @@ public final class ConfigHistory {
                 versionMadeBy(change, entry).ifPresent(row -> rows.put(revision(row.getConfig()), row));
             }
         }
-        rowsByDocument.forEach(
-                (name, rows) -> moveToHistoryTable(overlay, name, rows, deletedNames.contains(name), featureLevel));
+        rowsByDocument.forEach((name, rows) -> moveToHistoryTable(
+                overlay, name, rows, deletedNames.contains(name), lastRevisions.getOrDefault(name, 0L), featureLevel));
     }
 
     private static void moveToHistoryTable(
-            Overlay overlay, String name, TreeMap<Long, ConfigVersionRow> rows, boolean wasDeleted, int featureLevel) {
+            Overlay overlay,
+            String name,
+            TreeMap<Long, ConfigVersionRow> rows,
+            boolean wasDeleted,
+            long lastRevision,
+            int featureLevel) {
         byte[] prefix = historyPrefix(name);
-        TreeSet<Long> stored = new TreeSet<>(newestRevisions(overlay, Tables.HISTORY, prefix));
+        boolean hasRestoredRows = featureLevel >= FeatureLevel.UNIQUE_VERSIONS;
+        TreeSet<Long> stored = new TreeSet<>(
+                newestRevisions(overlay, Tables.HISTORY, prefix, hasRestoredRows ? Integer.MAX_VALUE : MAX_VERSIONS));
+        if (hasRestoredRows) {
+            // The versions that a later restore has written are left alone.
+            stored.tailSet(lastRevision, false).clear();
+        }
         TreeSet<Long> retainedRevisions = new TreeSet<>(rows.keySet());
         if (!wasDeleted) {
             retainedRevisions.addAll(stored);
         }
         // Versions that are still in the journal count towards the limit.
-        long inJournal =
-                newestRevisions(overlay, Tables.INDEX, journalPrefix(name)).size();
+        long inJournal = newestRevisions(overlay, Tables.INDEX, journalPrefix(name), MAX_VERSIONS)
+                .size();
         ConfigDocument current = featureLevel < FeatureLevel.CONFIG_RELEASES ? null : ConfigKind.find(overlay, name);
         if (current != null && !rows.isEmpty()) {
             // Some of the journal's entries may be steps of a release.
@@ -221,18 +247,18 @@ public final class ConfigHistory {
         });
     }
 
-    /** Returns the revisions at the end of the newest keys with the prefix, at most {@link #MAX_VERSIONS}. */
-    private static List<Long> newestRevisions(StoreView view, Table table, byte[] prefix) {
+    /** Returns the revisions at the end of the newest keys with the prefix. */
+    private static List<Long> newestRevisions(StoreView view, Table table, byte[] prefix, int countMax) {
         List<Long> revisions = new ArrayList<>();
         try (Cursor rows = newestFirst(view, table, prefix)) {
-            while (revisions.size() < MAX_VERSIONS && rows.next()) {
+            while (revisions.size() < countMax && rows.next()) {
                 revisions.add(RowKeys.revisionOf(rows.key()));
             }
         }
         return revisions;
     }
 
-    private static Cursor newestFirst(StoreView view, Table table, byte[] prefix) {
+    static Cursor newestFirst(StoreView view, Table table, byte[] prefix) {
         return view.scanDescending(table, prefix, Keys.prefixEnd(prefix));
     }
 
@@ -252,43 +278,13 @@ public final class ConfigHistory {
         return config.getMeta().getModRevision();
     }
 
-    private static ConfigVersionRow toRow(ConfigDocument config, String reason) {
+    static ConfigVersionRow toRow(ConfigDocument config, String reason) {
         return ConfigVersionRow.newBuilder().setConfig(config).setReason(reason).build();
     }
 
-    private static ConfigVersionRow toRow(ConfigDocument candidate, ConfigRelease release) {
+    static ConfigVersionRow toRow(ConfigDocument candidate, ConfigRelease release) {
         return toRow(candidate, release.getReason()).toBuilder()
                 .setReleaseState(release.getState())
                 .build();
-    }
-
-    private static Version toVersion(ConfigVersionRow row) {
-        ConfigDocument config = row.getConfig();
-        RecordMeta meta = config.getMeta();
-        return new Version(
-                ConfigVersion.newBuilder()
-                        .setRevision(meta.getModRevision())
-                        .setVersion(meta.getVersion())
-                        .setUpdatedAt(meta.getUpdatedAt())
-                        .setUpdatedBy(meta.getUpdatedBy())
-                        .setChangeTicket(meta.getChangeTicket())
-                        .setReason(row.getReason())
-                        .setReleaseState(row.getReleaseState())
-                        .setPurged(!EncodedDocuments.hasContent(config))
-                        .build(),
-                config);
-    }
-
-    private static Version toDeletionVersion(AuditEntry entry) {
-        return new Version(
-                ConfigVersion.newBuilder()
-                        .setRevision(entry.getRevision())
-                        .setUpdatedAt(entry.getTime())
-                        .setUpdatedBy(entry.getActor())
-                        .setChangeTicket(entry.getChangeTicket())
-                        .setReason(entry.getReason())
-                        .setDeleted(true)
-                        .build(),
-                null);
     }
 }

@@ -1,6 +1,8 @@
 package io.meshkit.domain.config;
 
+import com.google.protobuf.ByteString;
 import io.meshkit.api.ConfigReleases;
+import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.query.Range;
@@ -91,6 +93,16 @@ public final class ConfigKind extends AbstractRecordKind<ConfigDocument> {
         return true;
     }
 
+    /** A document that was deleted, or that a restore has removed, continues above the numbers in its history. */
+    @Override
+    public long firstVersion(CommandContext context, String name) {
+        return context.featureLevel() < FeatureLevel.UNIQUE_VERSIONS
+                ? 1
+                : VersionScan.until(context.view(), name, scan -> scan.size() > 2)
+                                .highestNumber()
+                        + 1;
+    }
+
     /** The steps of a release create no version, and the number of an aborted candidate is not used again. */
     @Override
     public long nextVersion(ConfigDocument before, ConfigDocument after) {
@@ -119,6 +131,21 @@ public final class ConfigKind extends AbstractRecordKind<ConfigDocument> {
                         .text(config.getName())
                         .toBytes())
                 : List.of();
+    }
+
+    /** Returns the record's current version, and its candidate if a release is running. */
+    static List<ConfigDocument> versionsOf(ConfigDocument record) {
+        ConfigDocument current = EncodedDocuments.currentVersion(record);
+        return ConfigReleases.isRunning(EncodedDocuments.releaseOf(record))
+                ? List.of(current, EncodedDocuments.candidateVersion(record))
+                : List.of(current);
+    }
+
+    /** Returns true if the record exists, and its current version or its candidate has the content of this version. */
+    static boolean hasContentOf(@Nullable ConfigDocument record, ConfigDocument version) {
+        ByteString content = EncodedDocuments.contentOf(version);
+        return record != null
+                && versionsOf(record).stream().map(EncodedDocuments::contentOf).anyMatch(content::equals);
     }
 
     /** Returns the names of the documents that have a running release. */

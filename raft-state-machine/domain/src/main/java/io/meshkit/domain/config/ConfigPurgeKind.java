@@ -9,6 +9,8 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
+import io.meshkit.v1.RevisionRange;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +35,20 @@ public final class ConfigPurgeKind extends AbstractRecordKind<ConfigPurge> {
     public void register(HandlerTable handlers) {
         handlers.addMutation(PurgeHandler.create());
         handlers.addMutation(PurgeSteps.handler());
+        handlers.addMutation(PurgedHashes.copyHandler());
     }
 
     /** Returns true if the version with this revision was purged. */
     public static boolean covers(ConfigPurge purge, long revision) {
-        return purge.getRevisionsList().stream()
-                .anyMatch(range -> range.getFirst() <= revision && revision <= range.getLast());
+        return contains(purge.getRevisionsList(), revision);
+    }
+
+    static List<RevisionRange> revisionsWithoutHashes(ConfigPurge purge) {
+        return purge.getSalt().isEmpty() ? purge.getRevisionsList() : purge.getRevisionsWithoutHashesList();
+    }
+
+    static boolean contains(List<RevisionRange> ranges, long revision) {
+        return ranges.stream().anyMatch(range -> range.getFirst() <= revision && revision <= range.getLast());
     }
 
     @Override

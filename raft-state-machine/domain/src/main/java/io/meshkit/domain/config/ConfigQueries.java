@@ -16,13 +16,13 @@ import io.meshkit.domain.query.RecordLookup;
 import io.meshkit.domain.query.SortFields;
 import io.meshkit.domain.query.Sorting;
 import io.meshkit.domain.rows.Bytes;
-import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
@@ -34,6 +34,7 @@ import io.meshkit.v1.ListConfigRequest;
 import io.meshkit.v1.ListConfigResponse;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Serves the RPCs that get and list config documents (named text files or JSON objects), and those that list and read a
@@ -61,7 +62,7 @@ public final class ConfigQueries {
         ListConfigHistoryResponse.Builder response = ListConfigHistoryResponse.newBuilder()
                 .setPurging(PurgeSteps.isRemovingContent(view, request.getName()));
         ConfigHistory.listVersions(view, request.getName()).stream()
-                .map(ConfigHistory.Version::summary)
+                .map(Version::summary)
                 .filter(version -> request.getWithCandidates() || ConfigReleases.wasCurrent(version))
                 .forEach(response::addVersions);
         return response.getVersionsCount() == 0 && !response.getPurging()
@@ -70,31 +71,62 @@ public final class ConfigQueries {
     }
 
     private static QueryResult getVersion(StoreView view, GetConfigVersionRequest request, Check check) {
+        String name = request.getName();
         long revision = request.getRevision();
-        check.id("name", request.getName()).that(revision > 0, () -> Errors.notPositive("revision", revision));
+        long number = request.getVersion();
+        check.id("name", name)
+                .that(revision > 0 || number != 0, () -> Errors.notPositive("revision", revision))
+                .that(
+                        number == 0 || (number > 0 && revision == 0),
+                        "version",
+                        "a version number must be positive, and cannot be used with a revision",
+                        "Specify one of them.");
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        ConfigDocument config = ConfigHistory.getAtRevision(view, request.getName(), revision);
-        if (config == null) {
-            return new QueryResult.Refused(noSuchVersion(request.getName(), revision));
+        List<Version> found = number > 0
+                ? ConfigHistory.findByNumber(view, name, number)
+                : Stream.ofNullable(ConfigHistory.findByRevision(view, name, revision))
+                        .toList();
+        if (found.size() != 1) {
+            return new QueryResult.Refused(
+                    number == 0 ? noSuchVersion(name, revision) : noSingleVersion(name, number, found));
         }
-        if (!EncodedDocuments.hasContent(config)) {
-            return new QueryResult.Refused(Errors.of(
-                    ErrorCode.NOT_FOUND,
-                    "the content of version " + config.getMeta().getVersion() + " of config " + request.getName()
-                            + " was purged",
-                    "To see who purged it and why, run: omnirelay mesh audit list --kind config_purge --name "
-                            + request.getName()));
-        }
-        return new QueryResult.Answered(
-                GetConfigVersionResponse.newBuilder()
-                        .setEtag(Etags.etagOf(config.getMeta()))
-                        .build(),
-                new EncodedRows(
-                        GetConfigVersionResponse.getDescriptor().findFieldByName("config"),
-                        List.of(new EncodedRows.Row(
-                                CONFIG.ref(request.getName()).key(), Bytes.of(config)))));
+        Version version = found.getFirst();
+        return version.content()
+                .<QueryResult>map(config -> new QueryResult.Answered(
+                        GetConfigVersionResponse.newBuilder()
+                                .setEtag(Etags.etagOf(config.getMeta()))
+                                .setVersion(version.summary())
+                                .build(),
+                        new EncodedRows(
+                                GetConfigVersionResponse.getDescriptor().findFieldByName("config"),
+                                List.of(new EncodedRows.Row(CONFIG.ref(name).key(), Bytes.of(config))))))
+                .orElseGet(() -> new QueryResult.Refused(wasPurged(name, version.summary())));
+    }
+
+    static ErrorDetail wasPurged(String name, ConfigVersion version) {
+        return Errors.of(
+                ErrorCode.NOT_FOUND,
+                "the content of version " + version.getVersion() + " of config " + name + " was purged",
+                "To see who purged it and why, run: omnirelay mesh audit list --kind config_purge --name " + name);
+    }
+
+    private static ErrorDetail noSingleVersion(String name, long number, List<Version> found) {
+        String hint = "To list the versions, run: omnirelay mesh config history " + name;
+        return found.isEmpty()
+                ? Errors.of(
+                        ErrorCode.NOT_FOUND,
+                        "version " + number + " is not in the retained history of config " + name,
+                        hint)
+                : Errors.invalid(
+                        "version",
+                        "config " + name + " was created again or restored, so it has a version " + number
+                                + " at each of the revisions "
+                                + found.stream()
+                                        .map(each -> each.summary().getRevision())
+                                        .toList(),
+                        "Specify the revision instead. " + hint);
     }
 
     static ErrorDetail noSuchVersion(String name, long revision) {

@@ -5,6 +5,7 @@ import static io.meshkit.domain.config.ConfigPurgeKind.CONFIG_PURGE;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.policies.ApprovalKind;
 import io.meshkit.domain.rows.EncodedDocuments;
@@ -58,6 +59,18 @@ final class PurgeHandler {
         if (refusal != null) {
             return Decision.refuse(refusal);
         }
+        return context.featureLevel() >= FeatureLevel.PURGE_HASHES
+                ? new PurgeByContent(context, name, record, earlier).decide(request)
+                : purgeByRevision(context, request, record, earlier);
+    }
+
+    /** The rule of feature level 7. */
+    private static Decision<ConfigPurge> purgeByRevision(
+            CommandContext context,
+            PurgeConfigRequest request,
+            @Nullable ConfigDocument record,
+            @Nullable ConfigPurge earlier) {
+        String name = request.getName();
         // Without a document, every revision so far lies before the current one.
         long current = record == null ? context.modRevision() : revisionOf(EncodedDocuments.currentVersion(record));
         List<RevisionRange> ranges = new ArrayList<>(earlier == null ? List.of() : earlier.getRevisionsList());
@@ -104,7 +117,7 @@ final class PurgeHandler {
                         "Use them, or reject each, for example with: omnirelay mesh approvals reject " + id));
     }
 
-    private static List<RevisionRange> merged(List<RevisionRange> ranges) {
+    static List<RevisionRange> merged(List<RevisionRange> ranges) {
         List<RevisionRange> merged = new ArrayList<>();
         for (RevisionRange range : ranges.stream()
                 .sorted(Comparator.comparingLong(RevisionRange::getFirst))
@@ -119,7 +132,7 @@ final class PurgeHandler {
         return merged;
     }
 
-    private static RevisionRange range(long first, long last) {
+    static RevisionRange range(long first, long last) {
         return RevisionRange.newBuilder().setFirst(first).setLast(last).build();
     }
 

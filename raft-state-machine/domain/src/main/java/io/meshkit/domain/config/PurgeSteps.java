@@ -7,6 +7,7 @@ import com.google.protobuf.Int64Value;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.policies.ApprovalKind;
 import io.meshkit.domain.query.Range;
@@ -17,11 +18,13 @@ import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.ConfigVersionRow;
 import io.meshkit.v1.ContinuePurgeRequest;
 import io.meshkit.v1.DedupeRow;
 import io.meshkit.v1.PurgeProgressRow;
+import io.meshkit.v1.PurgedContentHash;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,8 +34,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the content of purged versions from this region's state, in steps of limited size that the leader proposes. It
- * ends by padding the Raft log, after which each member can delete the files that still have the content.
+ * Removes the content of purged versions from this region's state, in steps of limited size that the leader proposes. After
+ * the last step, each member deletes the files that still have the content.
  */
 public final class PurgeSteps {
     private static final byte[] PROGRESS_PREFIX = "purge/".getBytes(StandardCharsets.US_ASCII);
@@ -51,12 +54,36 @@ public final class PurgeSteps {
     private static final List<Phase> PHASES = List.of(Phase.values());
 
     private final CommandContext context;
+    private final ConfigPurge purge;
+    private final @Nullable ConfigDocument record;
     private final PurgedContent content;
     private long bytesRead;
+    private boolean hasAddedHash;
 
     private PurgeSteps(CommandContext context, ConfigPurge purge) {
         this.context = context;
-        this.content = new PurgedContent(purge);
+        this.purge = purge;
+        this.record = ConfigKind.find(context.view(), purge.getName());
+        this.content = new PurgedContent(purge.getName(), this::isPurged);
+    }
+
+    /** Also keeps the hash of a version that the purge names, which is how another region learns it first. */
+    private boolean isPurged(ConfigDocument version) {
+        long revision = version.getMeta().getModRevision();
+        boolean isNamed = ConfigPurgeKind.covers(purge, revision);
+        if (context.featureLevel() < FeatureLevel.PURGE_HASHES
+                || !EncodedDocuments.hasContent(version)
+                || ConfigKind.hasContentOf(record, version)) {
+            return isNamed;
+        }
+        if (isNamed && !purge.getSalt().isEmpty()) {
+            hasAddedHash |= PurgedHashes.add(
+                    context,
+                    PurgedHashes.hashOf(
+                            version, purge.getSalt(), purge.getMeta().getModRevision()));
+        }
+        PurgedContentHash hash = PurgedHashes.find(context.view(), version);
+        return isNamed || (hash != null && revision < hash.getRevision());
     }
 
     static void start(CommandContext context, String name) {
@@ -69,6 +96,11 @@ public final class PurgeSteps {
         return row != null && phaseOf(Bytes.parse(PurgeProgressRow.parser(), row)) != Phase.PADDING;
     }
 
+    /** Returns true if any purge has steps left. */
+    public static boolean isRunning(StoreView view) {
+        return nextPurge(view).isPresent();
+    }
+
     /** Returns the number of purges after which the members have to rewrite their files. */
     public static long finished(StoreView view) {
         byte[] row = view.get(Tables.META, FINISHED_KEY);
@@ -78,15 +110,20 @@ public final class PurgeSteps {
     /** Returns the command that continues the purges, or null if there are none. */
     public static @Nullable ContinuePurgeRequest nextRequest(StoreView view, long logFileBytes) {
         return nextPurge(view)
-                .map(purge -> ContinuePurgeRequest.newBuilder()
-                        .setPaddingBytesNeeded(logFileBytes)
-                        .setPadding(ByteString.copyFrom(
-                                new byte
-                                        [phaseOf(purge.getValue()) == Phase.PADDING
-                                                ? (int) Math.min(logFileBytes, PADDING_BYTES_MAX)
-                                                : 0]))
-                        .build())
+                .map(purge -> phaseOf(purge.getValue()) == Phase.PADDING
+                        ? padding(logFileBytes)
+                        : ContinuePurgeRequest.newBuilder()
+                                .setPaddingBytesNeeded(logFileBytes)
+                                .build())
                 .orElse(null);
+    }
+
+    /** Returns a command that fills a part of a log file of this size. */
+    public static ContinuePurgeRequest padding(long logFileBytes) {
+        return ContinuePurgeRequest.newBuilder()
+                .setPaddingBytesNeeded(logFileBytes)
+                .setPadding(ByteString.copyFrom(new byte[(int) Math.min(logFileBytes, PADDING_BYTES_MAX)]))
+                .build();
     }
 
     /** Returns the name and progress of the purge that is least advanced, so that no content waits for padding. */
@@ -110,7 +147,10 @@ public final class PurgeSteps {
     private static void next(CommandContext context, ContinuePurgeRequest request) {
         nextPurge(context.view()).ifPresent(next -> {
             ConfigPurge purge = CONFIG_PURGE.get(context.view(), CONFIG_PURGE.ref(next.getKey()));
-            // A full copy from another region may have removed the record.
+            // A full copy from another region may have removed the record, and hashes can arrive without one.
+            if (purge == null && context.featureLevel() >= FeatureLevel.PURGE_HASHES) {
+                purge = ConfigPurge.newBuilder().setName(next.getKey()).build();
+            }
             context.putMeta(
                     progressKey(next.getKey()),
                     purge == null ? null : new PurgeSteps(context, purge).run(next.getValue(), request));
@@ -121,7 +161,8 @@ public final class PurgeSteps {
     private @Nullable PurgeProgressRow run(PurgeProgressRow before, ContinuePurgeRequest request) {
         if (phaseOf(before) == Phase.PADDING) {
             long padded = before.getPaddingBytes() + request.getPadding().size();
-            if (padded <= request.getPaddingBytesNeeded()) {
+            // From feature level 8 on, each member fills its own log file, whose size only it knows.
+            if (context.featureLevel() < FeatureLevel.PURGE_HASHES && padded <= request.getPaddingBytesNeeded()) {
                 return before.toBuilder().setPaddingBytes(padded).build();
             }
             context.putMeta(FINISHED_KEY, Int64Value.of(finished(context.view()) + 1));
@@ -129,14 +170,21 @@ public final class PurgeSteps {
         }
         PurgeProgressRow progress = before;
         while (phaseOf(progress) != Phase.PADDING && bytesRead < Budget.STEPS_BYTES_MAX) {
-            progress = scan(progress);
+            boolean mustRepeat = progress.getMustRepeat();
+            progress = scan(progress).toBuilder()
+                    .setMustRepeat(mustRepeat || hasAddedHash)
+                    .build();
+            if (progress.getMustRepeat() && phaseOf(progress) == Phase.STORED_RESPONSES) {
+                progress = PurgeProgressRow.getDefaultInstance();
+                hasAddedHash = false;
+            }
         }
         return progress;
     }
 
     /** Continues a phase until it or the step's budget ends. */
     private PurgeProgressRow scan(PurgeProgressRow progress) {
-        String name = content.purge().getName();
+        String name = purge.getName();
         Phase phase = phaseOf(progress);
         Range all = switch (phase) {
             case VERSIONS_IN_JOURNAL -> Range.prefix(Tables.INDEX, ConfigHistory.journalPrefix(name));

@@ -3,21 +3,26 @@ package io.meshkit.domain.config;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.WireField;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.DedupeRow;
 import io.meshkit.v1.RegistryRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
-/** Removes what a purge covers from the messages that can hold a copy of a document. */
-record PurgedContent(ConfigPurge purge) {
+/**
+ * Removes purged content from the messages that can hold a copy of a document.
+ *
+ * @param isPurged tests one version of the document
+ */
+record PurgedContent(String name, Predicate<ConfigDocument> isPurged) {
     private static final List<String> WRITING_RPCS = List.of("PutConfig", "PatchConfig", "ReleaseConfig", "Transact");
 
     /** Returns true if the approval's mutation has content for the document. Quotes in that content are escaped. */
@@ -31,25 +36,24 @@ record PurgedContent(ConfigPurge purge) {
 
     /** A request that was rejected never became a version, so all requests for the document lose their content. */
     RegistryRecord removeFrom(RegistryRecord record) {
-        if (writesDocument(record.getApproval(), purge.getName())) {
+        if (writesDocument(record.getApproval(), name)) {
             return record.toBuilder()
                     .setApproval(
                             record.getApproval().toBuilder().clearMutation().clearMutationSha256())
                     .build();
         }
-        return record.getConfig().getName().equals(purge.getName())
+        return record.getConfig().getName().equals(name)
                 ? record.toBuilder().setConfig(removeFrom(record.getConfig())).build()
                 : record;
     }
 
     ConfigDocument removeFrom(ConfigDocument record) {
         List<Integer> fields = new ArrayList<>();
-        if (ConfigPurgeKind.covers(
-                purge, EncodedDocuments.currentVersion(record).getMeta().getModRevision())) {
+        if (isPurged.test(EncodedDocuments.currentVersion(record))) {
             fields.addAll(List.of(ConfigDocument.DOCUMENT_FIELD_NUMBER, ConfigDocument.TEXT_FIELD_NUMBER));
         }
-        if (ConfigPurgeKind.covers(
-                purge, EncodedDocuments.releaseOf(record).getCandidate().getModRevision())) {
+        if (ConfigReleases.isRunning(EncodedDocuments.releaseOf(record))
+                && isPurged.test(EncodedDocuments.candidateVersion(record))) {
             fields.addAll(List.of(
                     ConfigDocument.CANDIDATE_DOCUMENT_FIELD_NUMBER, ConfigDocument.CANDIDATE_TEXT_FIELD_NUMBER));
         }
@@ -67,7 +71,7 @@ record PurgedContent(ConfigPurge purge) {
      */
     DedupeRow removeFrom(DedupeRow row) {
         ByteString response = row.getOutcome().getResponse();
-        if (!response.toString(StandardCharsets.ISO_8859_1).contains(purge.getName())) {
+        if (!response.toString(StandardCharsets.ISO_8859_1).contains(name)) {
             return row;
         }
         List<ByteString> fields = WireField.split(response).stream()
@@ -84,13 +88,13 @@ record PurgedContent(ConfigPurge purge) {
         return isDocument(parse(ConfigDocument.parser(), field))
                 || isDocument(parse(RegistryRecord.parser(), field).map(RegistryRecord::getConfig))
                 || parse(Approval.parser(), field)
-                        .filter(approval -> writesDocument(approval, purge.getName()))
+                        .filter(approval -> writesDocument(approval, name))
                         .isPresent();
     }
 
     /** A record of another kind can have the same name, but has fields that a document lacks. */
     private boolean isDocument(Optional<ConfigDocument> parsed) {
-        return parsed.filter(config -> config.getName().equals(purge.getName())
+        return parsed.filter(config -> config.getName().equals(name)
                         && EncodedDocuments.hasContent(config)
                         && config.getUnknownFields().asMap().isEmpty())
                 .isPresent();

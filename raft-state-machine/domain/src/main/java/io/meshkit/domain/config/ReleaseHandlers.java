@@ -162,6 +162,11 @@ public final class ReleaseHandlers {
                 && withCandidate.getCandidateDocument().equals(record.getDocument())) {
             return Decision.put(record);
         }
+        ErrorDetail purged = PurgedHashes.checkWrite(
+                context, ConfigReleases.candidate(withCandidate.build()), record, request.getAllowPurged());
+        if (purged != null) {
+            return Decision.refuse(purged);
+        }
         ConfigDocument current = ConfigReleases.current(record);
         ConfigDocument started = withCandidate
                 .setRelease(ConfigRelease.newBuilder()

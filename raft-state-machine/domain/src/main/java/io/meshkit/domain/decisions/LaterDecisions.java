@@ -1,6 +1,7 @@
 package io.meshkit.domain.decisions;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KindCatalog;
@@ -97,10 +98,13 @@ public final class LaterDecisions implements CommandContext.Guard {
                     || createRevision(context, past) != createRevision(context, update)) {
                 break;
             }
-            // Nothing is left of a purged version with which the file could be compared.
+            // Nothing is left of a version that 0.7.0 has purged with which the file could be compared.
             if (mayBePurged
                     && isDecision(entry)
-                    && !EncodedDocuments.hasContent(past.getBefore().getConfig())) {
+                    && !EncodedDocuments.hasContent(past.getBefore().getConfig())
+                    && PurgedHashes.wasPurgedWithoutHash(
+                            context.view(),
+                            EncodedDocuments.currentVersion(past.getBefore().getConfig()))) {
                 return undoes("it may hold a purged version, which was replaced", entry);
             }
             SortedMap<String, FieldChanges.Change> changed = FieldChanges.of(kind, past);

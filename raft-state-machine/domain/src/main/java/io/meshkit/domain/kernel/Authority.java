@@ -2,6 +2,7 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,12 @@ public interface Authority {
     /** Returns true if the caller may use the RPC on every record as an administrator. */
     default boolean isAdministrator(Message operation, long timeMs) {
         return false;
+    }
+
+    /** Checks that the caller may use another RPC, such as a read, on this record. */
+    default <T extends Message> @Nullable ErrorDetail checkAccess(
+            RpcRule rule, RecordRef<T> ref, @Nullable T record, long timeMs) {
+        return null;
     }
 
     /** Returns true if the caller may read the record, or learn that it does not exist. */

@@ -487,6 +487,15 @@ public final class CommandContext {
         overlay.put(table, key, Bytes.of(row));
     }
 
+    public void deleteRow(Table table, byte[] key) {
+        overlay.delete(table, key);
+    }
+
+    /** Returns true if the caller may use the present operation on every record as an administrator. */
+    public boolean isAdministrator() {
+        return accessRevision() == 0 || checks.isAdministrator();
+    }
+
     /** Stages an index row of an existing record, to backfill a new index. */
     public void putIndexRow(byte[] key) {
         overlay.put(Tables.INDEX, key, Bytes.NONE);
@@ -519,8 +528,8 @@ public final class CommandContext {
                 counters.lastModRevision > 0 && ReplicatedScope.canBeReplicated(kind) ? modRevision() : nextRevision;
         RecordMeta.Builder meta = before == null
                 ? RecordMeta.newBuilder().setCreateRevision(revision)
-                : kind.meta(before).toBuilder().clearLabels().clearAnnotations();
-        meta.setVersion(before == null ? 1 : kind.nextVersion(before, candidate))
+                : kind.meta(before).toBuilder().clearLabels().clearAnnotations().clearRestoredFromRevision();
+        meta.setVersion(before == null ? kind.firstVersion(this, ref.name()) : nextVersion(ref, before, candidate))
                 .setModRevision(revision)
                 .setUpdatedAt(time())
                 .setUpdatedBy(caller.principal())
@@ -531,6 +540,15 @@ public final class CommandContext {
             meta.setOrigin(region.row().getName()).putVersionVector(region.row().getName(), revision);
         }
         return kind.withDerivedFields(kind.withMeta(candidate, meta.build()));
+    }
+
+    /** A restored record has the number that the backup gave it, so its next one skips those that the restore has undone. */
+    private <T extends Message> long nextVersion(RecordRef<T> ref, T before, T candidate) {
+        RecordMeta meta = ref.kind().meta(before);
+        long next = ref.kind().nextVersion(before, candidate);
+        return next > meta.getVersion() && meta.getModRevision() <= counters.restoredRevision
+                ? Math.max(next, Journal.lastVersion(overlay, kinds(), ref, meta) + 1)
+                : next;
     }
 
     /**

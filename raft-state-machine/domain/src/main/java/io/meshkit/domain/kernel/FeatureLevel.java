@@ -162,6 +162,12 @@ public final class FeatureLevel {
     /** A retry may have other preconditions than the first attempt. */
     public static final int RETRY_PRECONDITIONS = 8;
 
+    /** A restore writes new versions of documents, and version numbers continue above those that it has undone. */
+    public static final int UNIQUE_VERSIONS = 8;
+
+    /** A purge keeps hashes of its content, removes every version that has it, and refuses it from then on. */
+    public static final int PURGE_HASHES = 8;
+
     /**
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.

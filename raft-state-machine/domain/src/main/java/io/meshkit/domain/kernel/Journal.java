@@ -12,12 +12,14 @@ import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PurgedEntry;
 import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegistryRecord;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -221,6 +223,25 @@ public final class Journal {
     public static @Nullable AuditEntry get(StoreView view, long revision) {
         byte[] row = view.get(Tables.JOURNAL, RowKeys.journal(revision));
         return row == null ? null : JournalRows.parse(row);
+    }
+
+    /** Returns the version number of the record's last change that the journal has, or else that of its header. */
+    static long lastVersion(StoreView view, KindCatalog kinds, RecordRef<?> ref, RecordMeta header) {
+        byte[] prefix = RowKeys.auditByRecordPrefix(ref.kind().name(), ref.name());
+        try (Cursor index = view.scanDescending(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
+            if (!index.next() || RowKeys.revisionOf(index.key()) == header.getModRevision()) {
+                return header.getVersion();
+            }
+            return Objects.requireNonNull(get(view, RowKeys.revisionOf(index.key()))).getChangesList().stream()
+                    .filter(change -> change.getKind().equals(ref.kind().name())
+                            && change.getName().equals(ref.name()))
+                    .map(change -> change.hasAfter() ? change.getAfter() : change.getBefore())
+                    .mapToLong(record -> kinds.kindOf(record)
+                            .meta(KindCatalog.unwrap(record))
+                            .getVersion())
+                    .findFirst()
+                    .orElse(header.getVersion());
+        }
     }
 
     /** Receives the entries of a scan. */

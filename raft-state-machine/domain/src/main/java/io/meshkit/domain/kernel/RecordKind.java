@@ -88,6 +88,11 @@ public interface RecordKind<T extends Message> {
         return indexKeys(record);
     }
 
+    /** Returns the version number that a new record gets. */
+    default long firstVersion(CommandContext context, String name) {
+        return 1;
+    }
+
     /** Returns the version number that a record gets when it changes. */
     default long nextVersion(T before, T after) {
         return meta(before).getVersion() + 1;

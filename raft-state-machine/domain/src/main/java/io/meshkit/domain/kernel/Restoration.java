@@ -192,6 +192,9 @@ public final class Restoration {
     /** Ends the restore. Earlier watches cannot resume, and cached permissions and policies are invalidated. */
     public void finish(long revision) {
         counters.restore = null;
+        if (counters.featureLevel >= FeatureLevel.UNIQUE_VERSIONS) {
+            counters.restoredRevision = revision;
+        }
         counters.lowWatermark = revision + 1;
         if (counters.accessRevision > 0) {
             counters.accessRevision = revision;

@@ -89,6 +89,9 @@ final class StateCounters {
     /** The log time of the last {@link #raiseFencingCounters}, which a restore, recovery or forced failover calls. */
     long raisedAtMs;
 
+    /** The revision at which the last restore has finished. */
+    long restoredRevision;
+
     /** The start of the largest recent forward jump of log time, which ended at {@code jumpToMs}. */
     long jumpFromMs;
 
@@ -126,6 +129,7 @@ final class StateCounters {
         journalGaps = row.getJournalGapsList();
         rewinds = row.getRewindsList();
         raisedAtMs = row.getRaisedAtMs();
+        restoredRevision = row.getRestoredRevision();
         jumpFromMs = row.getStepFromMs();
         jumpToMs = row.getStepToMs();
         deadlineRepairCursor = row.getDeadlinesFromKey();
@@ -161,6 +165,7 @@ final class StateCounters {
         journalGaps = other.journalGaps;
         rewinds = other.rewinds;
         raisedAtMs = other.raisedAtMs;
+        restoredRevision = other.restoredRevision;
         jumpFromMs = other.jumpFromMs;
         jumpToMs = other.jumpToMs;
         deadlineRepairCursor = other.deadlineRepairCursor;
@@ -280,6 +285,7 @@ final class StateCounters {
                 .addAllJournalGaps(journalGaps)
                 .addAllRewinds(rewinds)
                 .setRaisedAtMs(raisedAtMs)
+                .setRestoredRevision(restoredRevision)
                 .setStepFromMs(jumpFromMs)
                 .setStepToMs(jumpToMs)
                 .setDeadlinesFromKey(deadlineRepairCursor);

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.CredentialHashes;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.LeasePauses;
@@ -91,6 +92,7 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
         Restoration restoration = context.restoration();
         part.getEntriesList().forEach(restoration::restoreAuditEntry);
         part.getHashesList().forEach(hash -> CredentialHashes.put(context, hash));
+        PurgedHashes.addAll(context, part.getPurgedContentList());
         for (RegistryRecord record : part.getRecordsList()) {
             if (record.hasApproval()) {
                 // Backups do not contain the mutation that awaits approval, so the approval must be requested again.

@@ -1,5 +1,7 @@
 package io.meshkit.domain.restore;
 
+import io.meshkit.domain.config.PurgedHashes;
+import io.meshkit.domain.config.RestoredDocuments;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.FencingFloor;
@@ -74,7 +76,16 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
                         request.getBegin().getRevision() >= 0,
                         () -> Errors.negative(
                                 "begin.revision", request.getBegin().getRevision()));
+        check.that(
+                !request.hasCheck() || request.getOptions().getDryRun(),
+                "check",
+                "a check must be a dry run",
+                "Set options.dryRun.");
         checkKnown(request.getPart().getRecordsList(), check);
+        PurgedHashes.check(
+                "purgedContent",
+                (request.hasCheck() ? request.getCheck() : request.getPart()).getPurgedContentList(),
+                check);
     }
 
     static void checkKnown(List<RegistryRecord> records, Check check) {
@@ -93,6 +104,10 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         return switch (request.getStepCase()) {
             case BEGIN -> begin(context, request.getRestoreId(), request.getBegin());
             case PART -> applyPart(context, request.getRestoreId(), request.getPart());
+            case CHECK -> {
+                ErrorDetail refusal = RestoredDocuments.check(context, request.getCheck());
+                yield refusal == null ? accepted(context, 0, 0) : new Reply.Rejected(refusal);
+            }
             case FINISH ->
                 finish(context, request.getRestoreId(), request.getFinish().getParts());
             case STEP_NOT_SET -> throw new IllegalStateException("the request has no step, but passed validation");
@@ -234,6 +249,9 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         Restoration restoration = context.restoration();
         RestoreRow runningRestore = restoration.restoreProgress();
         ErrorDetail error = checkSequence(runningRestore, id, part.getNumber() - 1);
+        if (error == null && context.featureLevel() >= FeatureLevel.PURGE_HASHES) {
+            error = RestoredDocuments.check(context, part);
+        }
         if (error != null || runningRestore == null) {
             return rejected(error);
         }

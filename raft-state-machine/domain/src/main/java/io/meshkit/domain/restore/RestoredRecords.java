@@ -3,6 +3,8 @@ package io.meshkit.domain.restore;
 import com.google.protobuf.Message;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.clusters.ClusterKind;
+import io.meshkit.domain.config.ConfigKind;
+import io.meshkit.domain.config.RestoredDocuments;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordKind;
@@ -116,7 +118,11 @@ final class RestoredRecords {
         if (isRegionBinding || (skipsAccess && (record.hasRole() || record.hasBinding()))) {
             return false;
         }
-        Message message = RecordKinds.unwrap(record);
+        Message message = record.hasConfig()
+                        && context.featureLevel() >= FeatureLevel.UNIQUE_VERSIONS
+                        && ConfigKind.find(context.view(), record.getConfig().getName()) == null
+                ? RestoredDocuments.toRecord(context, record.getConfig())
+                : RecordKinds.unwrap(record);
         return RecordKinds.ALL.stream()
                 .filter(kind -> kind.onRestore().loads() && kind.parser() == message.getParserForType())
                 .anyMatch(kind -> put(context, kind, message));

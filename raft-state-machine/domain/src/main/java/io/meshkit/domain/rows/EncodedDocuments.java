@@ -127,6 +127,16 @@ public final class EncodedDocuments {
                 || !encoded(version, DOCUMENT_FIELD).isEmpty();
     }
 
+    /** Returns the bytes of a version's text or JSON object, which are the same in both forms. */
+    public static ByteString contentOf(ConfigDocument version) {
+        if (version.hasText()) {
+            return version.getText().getContentBytes();
+        }
+        return version.hasDocument()
+                ? UnsafeByteOperations.unsafeWrap(Bytes.of(version.getDocument()))
+                : ByteString.copyFrom(encoded(version, DOCUMENT_FIELD));
+    }
+
     /** Returns a copy of the message in which all documents are parsed. */
     @SuppressWarnings("unchecked") // A message's parser makes messages of its own type.
     public static <M extends Message> M toParsedForm(M message) {

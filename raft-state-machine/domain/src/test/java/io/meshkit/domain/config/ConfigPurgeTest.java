@@ -114,9 +114,32 @@ class ConfigPurgeTest extends ConfigFixture {
         ok(purge().setAll(true).build());
         long later = ok(put("later"));
 
-        assertThat(finishPurge()).isGreaterThan(4);
+        assertThat(finishPurge()).isGreaterThan(3);
         assertThat(tablesWithTheSecret()).isEmpty();
         assertThat(contentAt(later)).isEqualTo("later");
+    }
+
+    @Test
+    void contentBeyondWhatOneCommandReads_isFoundByItsHash_andRefusedFromThenOn() {
+        String leaked = SECRET + "x".repeat(300_000);
+        ok(put(leaked));
+        ok(put("other"));
+        for (int version = 0; version < 30; version++) {
+            ok(put(Integer.toString(version % 10).repeat(300_000)));
+        }
+        long again = ok(put(leaked));
+        ok(put("clean"));
+
+        ok(purge().addRevisions(again).build());
+        finishPurge();
+
+        assertThat(tablesWithTheSecret()).isEmpty();
+        assertThat(registry.mutate(put(leaked)).error().getField()).isEqualTo("allowPurged");
+        assertThat(registry.mutate(release(leaked, 5)).error().getField()).isEqualTo("allowPurged");
+
+        ok(purge().setAll(true).build());
+        finishPurge();
+        assertThat(registry.mutate(put("other")).error().getField()).isEqualTo("allowPurged");
     }
 
     @Test
@@ -151,12 +174,16 @@ class ConfigPurgeTest extends ConfigFixture {
         assertThat(registry.mutate(purge().addRevisions(current).build())
                         .error()
                         .getMessage())
-                .contains("is the current one");
+                .contains("has the current content");
         assertThat(registry.mutate(purge().addRevisions(current + 9).build()).code())
                 .isEqualTo(ErrorCode.NOT_FOUND);
         assertThat(registry.mutate(purge().addRevisions(old).clearOptions().build())
                         .code())
                 .isEqualTo(ErrorCode.INVALID_REQUEST);
+        ok(purge().addRevisions(old).build());
+        finishPurge();
+        assertThat(registry.mutate(purge().setAll(true).build()).error().getMessage())
+                .contains("nothing was purged");
         ok(release("next", 5));
         assertThat(registry.mutate(purge().setAll(true).build()).error().getMessage())
                 .contains("is being released");

@@ -10,6 +10,7 @@ import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.TransactHandlerTest;
 import io.meshkit.domain.config.ConfigHistory;
+import io.meshkit.domain.config.Version;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.rows.Tables;
@@ -81,10 +82,10 @@ class ReplicationTest {
         mesh.settle();
 
         assertThat(mesh.records("us")).isEqualTo(mesh.records("eu"));
-        assertThat(ConfigHistory.listVersions(mesh.store("us"), "app").stream().map(ConfigHistory.Version::config))
+        assertThat(ConfigHistory.listVersions(mesh.store("us"), "app").stream().map(Version::config))
                 .hasSize(2)
                 .containsExactlyElementsOf(ConfigHistory.listVersions(mesh.store("eu"), "app").stream()
-                        .map(ConfigHistory.Version::config)
+                        .map(Version::config)
                         .toList());
     }
 

@@ -7,6 +7,8 @@ import io.meshkit.domain.Backup;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.access.AccessResolver;
+import io.meshkit.domain.config.ConfigHistory;
+import io.meshkit.domain.config.Version;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rpc.Caller;
@@ -19,6 +21,7 @@ import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.JoinRequest;
 import io.meshkit.v1.LabelPeerRequest;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RenewCertificateRequest;
 import io.meshkit.v1.RestoreFinish;
@@ -71,6 +74,7 @@ final class Run {
         for (int i = 0; i < events; i++) {
             switch ((Integer) random.nextInt(100)) {
                 case Integer roll when roll < 30 -> mutate(RandomRequests.prototypeOf(any(FREQUENT_RPCS)));
+                case Integer roll when roll < 40 -> useHistory();
                 case Integer roll when roll < 66 -> mutateOneTopic(anyPrototype(false));
                 case Integer roll when roll < 78 -> continueApproval();
                 case Integer roll when roll < 83 -> applyOldFile();
@@ -128,6 +132,37 @@ final class Run {
                         .answer()
                         .error())
                 .isNull();
+    }
+
+    /** Rolls back to, or purges, a version that a document has had; or makes the history more varied. */
+    private void useHistory() {
+        String region = world.primary();
+        String name = any(List.of("config-1", "config-2"));
+        List<Version> versions = ConfigHistory.listVersions(world.mesh.store(region), name);
+        long revision = versions.isEmpty() ? 1 : any(versions).summary().getRevision();
+        switch (random.nextInt(7)) {
+            case 0, 1 ->
+                sendAsAnyone(
+                        region,
+                        "PutConfig name: '" + name + "' from_revision: " + revision + " allow_withdrawn: "
+                                + (random.nextInt(4) == 0));
+            case 2 -> sendAsAnyone(region, "PurgeConfig name: '" + name + "' revisions: " + revision);
+            case 3 -> backups.add(Backup.of(world.registry(region), "q"));
+            case 4 -> {
+                if (!backups.isEmpty()) {
+                    world.mesh.settle();
+                    restore(region, any(backups));
+                    world.mesh.settle();
+                }
+            }
+            default ->
+                mutate(RandomRequests.prototypeOf(any(List.of("PutConfig", "ReleaseConfig", "AbortConfigRelease"))));
+        }
+    }
+
+    private void sendAsAnyone(String region, String text) {
+        Message request = Requests.withOptions(Make.request(text), Make.TICKET);
+        send(region, callerFor(region, request), request);
     }
 
     private void signIn() {
@@ -345,13 +380,19 @@ final class Run {
                 .setBegin(backup.begin().setRestoreAccess(random.nextBoolean()).setSkipLeaseWait(true))
                 .build();
         Caller caller = callerFor(region, begin);
-        if (world.send(region, caller, begin).isApplied()) {
+        RestorePart.Builder part = RestorePart.newBuilder().setNumber(1).addAllRecords(backup.records());
+        Message check = Backup.step()
+                .setOptions(MutationOptions.newBuilder().setDryRun(true))
+                .setCheck(part)
+                .build();
+        boolean isPurged = world.featureLevel >= FeatureLevel.PURGE_HASHES
+                && world.dryRun(region, caller, check).isRejected();
+        if ((!isPurged || random.nextBoolean())
+                && world.send(region, caller, begin).isApplied()) {
             world.send(
                     region,
                     caller,
-                    Backup.step()
-                            .setPart(RestorePart.newBuilder().setNumber(1).addAllRecords(backup.records()))
-                            .build());
+                    Backup.step().setPart(part.setAllowPurged(isPurged)).build());
             world.advance(400_000);
             Step finish = world.send(
                     region,

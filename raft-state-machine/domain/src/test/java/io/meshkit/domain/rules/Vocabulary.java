@@ -95,6 +95,7 @@ final class Vocabulary {
             case "RegisterPeerRequest.lease_ttl" -> maybe(20, seconds(30));
             case "IssueTokenRequest.ttl" -> maybe(20, seconds(3_600));
             case "IssueJoinTokenRequest.role" -> "gateway";
+            case "PurgeConfigRequest.name" -> nameOf("config");
             case "PromoteConfigRequest.revision" ->
                 stored(record -> record.getConfig().getRelease().getCandidate().getModRevision());
             case "RevokeCertificatesRequest.serial",
@@ -148,7 +149,7 @@ final class Vocabulary {
             case "secret_sha256", "public_key_sha256" -> ByteString.copyFrom(new byte[32]);
             case "all" -> true;
             case "replace", "renewable", "complete", "require_reason", "off" -> maybe(40, true);
-            case "force", "allow_lockout", "allow_unknown_subject" -> maybe(4, true);
+            case "force", "allow_lockout", "allow_unknown_subject", "allow_purged" -> maybe(4, true);
             case "meta" -> maybe(40, NESTED);
             case "plan", "permissions", "moves", "shards" -> NESTED;
             default -> isMessage && RecordKinds.names().contains(field.getName()) ? NESTED : null;

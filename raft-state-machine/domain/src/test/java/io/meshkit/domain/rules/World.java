@@ -1,5 +1,7 @@
 package io.meshkit.domain.rules;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.Message;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.FeatureGatedFields;
@@ -7,6 +9,8 @@ import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.config.PurgeSteps;
+import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.Topology;
@@ -17,7 +21,9 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CallerRow;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CopyCredentialsRequest;
+import io.meshkit.v1.CopyPurgedContentRequest;
 import io.meshkit.v1.Credential;
+import io.meshkit.v1.ListPurgedContentRequest;
 import io.meshkit.v1.ListSharedCredentialsRequest;
 import io.meshkit.v1.RecordCallersRequest;
 import io.meshkit.v1.RegistryRecord;
@@ -26,6 +32,7 @@ import io.meshkit.v1.SharedCredentials;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -47,7 +54,9 @@ final class World implements AutoCloseable {
             new PredictionsHold(this),
             new PoliciesHold(this),
             new WritesAreExact(this),
-            new DecisionsStand(this));
+            new DecisionsStand(this),
+            new HistoryIsTrue(this),
+            new PurgesHold(this));
     private int requestCount;
 
     World(int featureLevel) {
@@ -180,6 +189,23 @@ final class World implements AutoCloseable {
         registry(to)
                 .apply(Mesh.system(
                         CopyCredentialsRequest.newBuilder().setCredentials(page).build()));
+    }
+
+    /** Does what the regions' leaders do after a purge. */
+    void finishPurges() {
+        mesh.settle();
+        for (String region : mesh.regions.keySet()) {
+            for (String other : featureLevel >= FeatureLevel.PURGE_HASHES ? mesh.regions.keySet() : Set.<String>of()) {
+                var page = PurgedHashes.list(mesh.store(other), ListPurgedContentRequest.getDefaultInstance());
+                registry(region)
+                        .apply(Mesh.system(CopyPurgedContentRequest.newBuilder()
+                                .addAllHashes(page.getHashesList())
+                                .build()));
+            }
+            for (Message step; (step = PurgeSteps.nextRequest(mesh.store(region), 1)) != null; ) {
+                assertThat(registry(region).apply(Mesh.system(step)).error()).isNull();
+            }
+        }
     }
 
     void report(String fault) {

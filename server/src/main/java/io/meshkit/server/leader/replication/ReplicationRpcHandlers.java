@@ -5,11 +5,15 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.FeatureGatedFields;
 import io.meshkit.domain.bootstrap.CertificateKind;
+import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.options.Scope;
+import io.meshkit.options.VerbKind;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.quorum.disk.DiskGate;
@@ -29,6 +33,8 @@ import io.meshkit.v1.GetReplicationStatusRequest;
 import io.meshkit.v1.GetReplicationStatusResponse;
 import io.meshkit.v1.JoinRequest;
 import io.meshkit.v1.JoinResponse;
+import io.meshkit.v1.ListPurgedContentRequest;
+import io.meshkit.v1.ListPurgedContentResponse;
 import io.meshkit.v1.ListRegionsRequest;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.ListSharedCredentialsRequest;
@@ -54,12 +60,16 @@ import java.util.List;
 public record ReplicationRpcHandlers(
         Regions regions, Replica replica, ReadBarrier barrier, DiskGate disk, CredentialSource credentials) {
 
+    private static final RpcRule READ_HASHES =
+            new RpcRule("ListCredentialHashes", Scope.SCOPE_ADMIN, VerbKind.VERB_KIND_READ, false);
+
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(GetReplicationStatusRequest.class, (_, _, deadline) -> status(deadline));
         rpcs.on(
                 ExchangeRegionStateRequest.class,
                 (request, principal, deadline) -> exchange(request.getOwn(), principal, deadline));
         rpcs.on(ListSharedCredentialsRequest.class, this::listCredentials);
+        rpcs.on(ListPurgedContentRequest.class, this::listPurgedContent);
         rpcs.on(ListRegionsRequest.class, (_, _, _) -> listRegions());
         rpcs.on(VerifyReplicationRequest.class, (request, _, deadline) -> verify(request, deadline));
     }
@@ -106,8 +116,7 @@ public record ReplicationRpcHandlers(
 
     private ListSharedCredentialsResponse listCredentials(
             ListSharedCredentialsRequest request, Principal principal, Deadline deadline) {
-        if (regions.newestTopology().record().getRegionsList().stream()
-                .noneMatch(region -> isNodeOfRegion(region, principal))) {
+        if (!isNodeOfAnyRegion(principal)) {
             throw RegistryException.of(
                     ErrorCode.FORBIDDEN,
                     "only the nodes of other regions may read shared credentials",
@@ -115,6 +124,24 @@ public record ReplicationRpcHandlers(
         }
         barrier.confirm(deadline);
         return credentials.list(request);
+    }
+
+    private ListPurgedContentResponse listPurgedContent(
+            ListPurgedContentRequest request, Principal principal, Deadline deadline) {
+        if (!isNodeOfAnyRegion(principal)
+                && principal.grants().checkAccessToAllRecords(READ_HASHES, regions.nowMs()) != null) {
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "only administrators and the nodes of other regions may read the hashes of purged content",
+                    "Use a credential that may call ListCredentialHashes.");
+        }
+        barrier.confirm(deadline);
+        return replica.read(view -> PurgedHashes.list(view, request));
+    }
+
+    private boolean isNodeOfAnyRegion(Principal principal) {
+        return regions.newestTopology().record().getRegionsList().stream()
+                .anyMatch(region -> isNodeOfRegion(region, principal));
     }
 
     private static boolean isNodeOfRegion(Region region, Principal principal) {

@@ -57,6 +57,7 @@ public final class Replicator implements AutoCloseable {
     private final Map<RegionLink, CredentialFeed> credentialFeeds = new HashMap<>();
     private volatile boolean closed;
     private @Nullable ChangeFeed changeFeed;
+    private @Nullable PurgeFeed purgeFeed;
 
     /**
      * Creates the loop without starting it.
@@ -103,8 +104,7 @@ public final class Replicator implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            switchFeedTo(null);
-            copyCredentialsFrom(List.of());
+            stopFeeds();
             regions.links().forEach(RegionLink::close);
         }
     }
@@ -120,12 +120,12 @@ public final class Replicator implements AutoCloseable {
             // The region name is empty unless replication is configured.
             boolean isReplicationConfigured = !regions.name().isEmpty();
             if (isReplicationConfigured && log.replica().isLeader()) {
+                purgeFeed = purgeFeed == null ? new PurgeFeed(regions, log).start() : purgeFeed;
                 runLeaderStep();
                 shareCredentials();
                 finishRecovery();
             } else {
-                switchFeedTo(null);
-                copyCredentialsFrom(List.of());
+                stopFeeds();
             }
             if (isReplicationConfigured) {
                 updateTrust.run();
@@ -225,6 +225,15 @@ public final class Replicator implements AutoCloseable {
             problem = problem.isEmpty() ? credentialFeed.problem() : problem;
         }
         regions.setCredentialProblem(problem);
+    }
+
+    private void stopFeeds() {
+        switchFeedTo(null);
+        copyCredentialsFrom(List.of());
+        if (purgeFeed != null) {
+            purgeFeed.close();
+            purgeFeed = null;
+        }
     }
 
     /** Makes the change feed copy from the source, or stops it if the source is null. */

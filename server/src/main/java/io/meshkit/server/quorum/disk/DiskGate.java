@@ -167,6 +167,8 @@ public final class DiskGate {
                     REVOKE_JOIN_TOKEN_BATCH,
                     REVOKE_CERTIFICATES,
                     DELETE_ISSUING_POLICY -> true;
+            // A purge frees space, and each node checks that its own rewrite fits.
+            case PURGE_CONFIG, CONTINUE_PURGE -> true;
             // Failover to another region must keep working, because a full disk is a reason for one.
             case PROMOTE_REGION, SHARE_CREDENTIALS, FENCE_WRITES, UNFENCE_WRITES -> true;
             default -> false;

@@ -136,6 +136,8 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         return Commands.isAllowedFromClient(command)
                 || command.hasRecordDenials()
                 || command.hasRecordTokenUse()
+                || command.hasRecordCallers()
+                || command.hasContinuePurge()
                 || command.hasEndExperiment()
                 || command.hasRewindLogTime()
                 || command.hasNoteReload();

@@ -3,6 +3,7 @@ package io.meshkit.server.quorum.status;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.config.PurgeSteps;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.DiskStatus;
 import io.meshkit.raft.NodeId;
@@ -153,7 +154,9 @@ public final class QuorumStatus {
     private void addState(GetQuorumStatusResponse.Builder response) {
         ReplicaStatus status = replica.status();
         try (StoreSnapshot snapshot = replica.snapshot()) {
-            response.setRole(status.role())
+            response.setPurging(
+                            PurgeSteps.isRunning(snapshot) || PurgeSteps.finished(snapshot) > replica.purgesCompleted())
+                    .setRole(status.role())
                     .setTerm(status.term())
                     .setLogEndIndex(status.logEndIndex())
                     .setCommittedIndex(status.committedIndex())

@@ -37,8 +37,8 @@ record TracedState(StateFunction state, LogSpans logSpans) implements StateFunct
     }
 
     @Override
-    public long erasures(StoreView view) {
-        return state.erasures(view);
+    public long purges(StoreView view) {
+        return state.purges(view);
     }
 
     @Override

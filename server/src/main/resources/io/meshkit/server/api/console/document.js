@@ -119,15 +119,17 @@ function save(draft, key, labels = {}) {
   };
 }
 
-const rollback = (old, current) => ({
+const WITHDRAWN = {aborted: 'Its release was aborted.', undone: 'A restore has undone it.'};
+
+/** The request names the version, so that the node refuses it if it has been purged or withdrawn since the page was loaded. */
+const rollback = (old, current, isWithdrawn) => ({
   ...put(old.name, current),
   on: {name: old.name},
-  label: 'Roll back',
-  title: `Roll back ${old.name} to version ${old.meta.version}`,
-  // A deleted document gets its labels back, as with the command.
-  body: {...(old.text ? {text: old.text} : {document: old.document ?? {}}), setLabels: current ? {} : old.meta.labels},
+  label: isWithdrawn ? 'Roll back anyway' : 'Roll back',
+  title: `Roll back ${old.name} to ${isWithdrawn ? 'the withdrawn ' : ''}version ${old.meta.version}`,
+  body: {fromRevision: old.meta.modRevision, allowWithdrawn: isWithdrawn},
   conflict: 'Someone else changed this document in the meantime, so nothing was rolled back. Close this dialog to see the new differences.',
-  command: ['mesh', 'config', 'rollback', old.name, '--to', String(old.meta.modRevision), ...ifMatch(current)],
+  command: ['mesh', 'config', 'rollback', old.name, '--to', String(old.meta.modRevision), ...(isWithdrawn ? ['--allow-withdrawn'] : []), ...ifMatch(current)],
   after: answer => saved(old.name, answer),
 });
 
@@ -216,10 +218,15 @@ function earlier(current) {
   if (!old) {
     return html`<p class=${version.problem ? 'problem' : 'soft'}>${version.problem?.message ?? '…'}</p>`;
   }
+  const {state: standing} = history.look()?.versions?.find(each => each.revision === old.meta.modRevision) ?? version.look().version ?? {};
+  if (standing === 'purged') {
+    return html`<p class="problem">The content of version ${count(old.meta.version)} was purged.</p>`;
+  }
   const isCurrent = old.meta.modRevision === currentRevision(current);
   return html`
     <h2>Version ${count(old.meta.version)}, saved ${clock(old.meta.updatedAt)} by ${who(old.meta.updatedBy)}</h2>
-    <div class="actions">${isCurrent || isReleasing(current) ? '' : button(rollback(old, current))}<a href=${linkWith({revision: ''})}>Back to the current version</a></div>
+    ${WITHDRAWN[standing] ? html`<p class="problem">This version was withdrawn. ${WITHDRAWN[standing]}</p>` : ''}
+    <div class="actions">${isCurrent || isReleasing(current) ? '' : button(rollback(old, current, standing in WITHDRAWN))}<a href=${linkWith({revision: ''})}>Back to the current version</a></div>
     ${isCurrent ? '' : html`<h3>What a rollback would change</h3>${textDiff(current ? textOf(current) : '', textOf(old))}`}
     <h3>Content</h3>
     <pre>${textOf(old)}</pre>`;
@@ -235,7 +242,7 @@ const versions = (revision, current) => html`
       <li>${each.deleted ? 'Deleted' : each.purged ? html`Version ${count(each.version)} <span class="tag">purged</span>` : html`
         <a href=${linkWith({revision: each.revision === currentRevision(current) ? '' : each.revision})}
           aria-current=${String(each.revision) === (revision || String(currentRevision(current))) ? 'true' : 'false'}>Version ${count(each.version)}</a>`}
-        ${RELEASE_STATES[each.releaseState] ? html`<span class="tag">${RELEASE_STATES[each.releaseState]}</span>` : ''}
+        ${each.state === 'undone' ? html`<span class="tag">undone</span>` : RELEASE_STATES[each.releaseState] ? html`<span class="tag">${RELEASE_STATES[each.releaseState]}</span>` : ''}
         <span class="soft" title=${clock(each.updatedAt)}>${who(each.updatedBy)}, ${ago(each.updatedAt)}</span>
         ${each.reason ? html`<br>${each.reason}` : ''}${each.changeTicket ? html` <span class="tag">${each.changeTicket}</span>` : ''}</li>`)}</ul>
   </aside>`;

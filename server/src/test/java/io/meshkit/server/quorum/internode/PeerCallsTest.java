@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.Counter;
+import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.grpc.BindableService;
@@ -12,9 +13,11 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.config.PurgeSteps;
 import io.meshkit.internal.v1.ForwardBatchRequest;
 import io.meshkit.internal.v1.ForwardBatchResponse;
 import io.meshkit.internal.v1.ForwardRequest;
@@ -39,6 +42,7 @@ import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PatchConfigRequest;
+import io.meshkit.v1.RecordCallersRequest;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
 import io.meshkit.v1.SeedAccessRequest;
@@ -223,6 +227,18 @@ class PeerCallsTest {
                 "meshkit:upkeep");
         assertThat(failure(forwarder.forward(SERVER, Commands.withRequestId(seed, "s-1"), 1, 5_000, 0)))
                 .isEqualTo(ErrorCode.FORBIDDEN);
+    }
+
+    @Test
+    void forward_ofSeenCallersAndOfLogPadding_isApplied() throws Exception {
+        replica.raiseToNewestFeatureLevel();
+        for (Message request : List.of(RecordCallersRequest.getDefaultInstance(), PurgeSteps.padding(8))) {
+            Command command =
+                    Commands.withRequestId(Commands.wrapAsSystem(request, "meshkit:node"), RequestIds.next("test"));
+
+            assertThat(get(forwarder.forward(SERVER, command, 1, 5_000, 0)).hasResponse())
+                    .isTrue();
+        }
     }
 
     @Test

@@ -15,8 +15,8 @@ import org.rocksdb.RocksDBException;
  * Compacts all tables completely, so that no file has a value that was replaced or deleted. A file in the store's directory
  * remembers that. Checkpoints lack this file, because they may have been written before the compaction. Thread-safe.
  */
-final class Erasure {
-    private static final String FILE = "ERASED";
+final class TablePurge {
+    private static final String FILE = "PURGED";
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Database database;
@@ -25,7 +25,7 @@ final class Erasure {
     private @Nullable CompactRangeOptions running;
     private boolean isCancelled;
 
-    Erasure(Database database) {
+    TablePurge(Database database) {
         this.database = database;
     }
 
@@ -40,13 +40,11 @@ final class Erasure {
 
     void run(long request, OpenReaders readers) throws RocksDBException, IOException {
         // A compaction keeps every value that an open snapshot can see.
-        for (BooleanSupplier areClosed = readers.whetherClosed(); !areClosed.getAsBoolean(); ) {
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        awaitClosed(readers);
         database.flush();
         try (CompactRangeOptions options = new CompactRangeOptions()) {
             options.setExclusiveManualCompaction(false)
-                    .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+                    .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce);
             setRunning(options);
             try {
                 for (ColumnFamilyHandle table : database.handles) {
@@ -57,7 +55,15 @@ final class Erasure {
                 setRunning(null);
             }
         }
+        // RocksDB deletes a replaced file only once no cursor uses it.
+        awaitClosed(readers);
         DurableFiles.replace(database.directory.resolve(FILE), Long.toString(request));
+    }
+
+    private static void awaitClosed(OpenReaders readers) {
+        for (BooleanSupplier areClosed = readers.whetherClosed(); !areClosed.getAsBoolean(); ) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
     }
 
     /** RocksDB stops all writes if a compaction fills the disk. */

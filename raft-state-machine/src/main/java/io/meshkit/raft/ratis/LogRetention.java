@@ -14,15 +14,15 @@ import org.slf4j.LoggerFactory;
  * <p>The tail is limited in bytes as well as in entries. Ratis limits only the number, although entry sizes vary by a
  * factor of 500 and it reads the whole retained log at every start. Runs on the apply thread.
  */
-record LogPurge(RaftLog log, Path directory, SnapshotPolicy policy) {
-    private static final Logger LOG = LoggerFactory.getLogger(LogPurge.class);
+record LogRetention(RaftLog log, Path directory, SnapshotPolicy policy) {
+    private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
 
     /**
      * Purges the entries up to the index, except for the retained tail.
      *
      * @param coveredIndex the last index that is flushed to the store and that no responsive follower still needs
      */
-    void purgeUpTo(long coveredIndex) {
+    void trimUpTo(long coveredIndex) {
         long lastIndexBeforeTail =
                 Math.max(log.getNextIndex() - 1 - policy.logEntriesKept(), lastIndexBeyondSizeLimit());
         // Ratis logs a failure; the next snapshot tries again.

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** How much log a snapshot leaves, in real files. */
 @Slow
-class LogPurgeTest {
+class LogRetentionTest {
     private static final int FILE_BYTES = 8 << 10;
     private static final int ENTRY_BYTES = 1 << 10;
     private static final long KEPT_BYTES = 40 * ENTRY_BYTES;

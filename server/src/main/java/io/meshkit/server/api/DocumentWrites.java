@@ -1,0 +1,85 @@
+package io.meshkit.server.api;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.config.ConfigKind;
+import io.meshkit.domain.kernel.Etags;
+import io.meshkit.domain.rpc.Requests;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.PatchConfigRequest;
+import io.meshkit.v1.PurgeConfigRequest;
+import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.ReleaseConfigRequest;
+import io.meshkit.v1.RestoreRequest;
+import io.meshkit.v1.TransactRequest;
+import java.util.List;
+import java.util.function.Function;
+
+/** What a node does with a mutation that writes config documents, before it proposes it. */
+final class DocumentWrites {
+    private DocumentWrites() {}
+
+    /** Returns the names of the documents for which the request has content. */
+    static List<String> namesIn(Message request) {
+        return switch (request) {
+            case PutConfigRequest put -> List.of(put.getName());
+            case PatchConfigRequest patch ->
+                List.of(ConfigKind.CONFIG.refOrDefault(patch.getName()).name());
+            case ReleaseConfigRequest release -> List.of(release.getName());
+            case TransactRequest transaction ->
+                transaction.getOperationsList().stream()
+                        .filter(operation -> operation.hasPutConfig() || operation.hasPatchConfig())
+                        .flatMap(
+                                operation -> namesIn(
+                                        operation.hasPutConfig()
+                                                ? operation.getPutConfig()
+                                                : operation.getPatchConfig())
+                                        .stream())
+                        .toList();
+            case RestoreRequest restore ->
+                restore.getPart().getRecordsList().stream()
+                        .filter(RegistryRecord::hasConfig)
+                        .map(record -> record.getConfig().getName())
+                        .toList();
+            default -> List.of();
+        };
+    }
+
+    static Message withoutPreconditions(Message request) {
+        return Requests.withOptions(request, Etags.withoutPreconditions(Requests.options(request)));
+    }
+
+    /**
+     * Returns the request as a quorum understands it whose upgrade is not finalized, so that rollbacks, restores and
+     * purges keep working meanwhile.
+     *
+     * @param dryRun returns the document that a request would store, or throws its error
+     */
+    static Message beforeFinalization(Message request, Function<PutConfigRequest, ConfigDocument> dryRun) {
+        return switch (request) {
+            case PutConfigRequest put
+            when put.getFromRevision() > 0 -> {
+                ConfigDocument result = dryRun.apply(put);
+                PutConfigRequest.Builder plain = put.toBuilder()
+                        .clearFromRevision()
+                        .clearAllowWithdrawn()
+                        .clearAllowPurged();
+                if (put.getOptions().getIfNoneMatch().equals("*")) {
+                    plain.putAllSetLabels(result.getMeta().getLabelsMap());
+                }
+                yield (result.hasText() ? plain.setText(result.getText()) : plain.setDocument(result.getDocument()))
+                        .build();
+            }
+            case RestoreRequest restore
+            when restore.hasPart() ->
+                restore.toBuilder()
+                        .setPart(restore.getPart().toBuilder()
+                                .clearAllowPurged()
+                                .clearPurgedContent()
+                                .clearLaterPurges())
+                        .build();
+            case PurgeConfigRequest purge -> purge.toBuilder().clearForce().build();
+            default -> request;
+        };
+    }
+}
