@@ -3,15 +3,21 @@ package io.omnirelay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.testing.Await;
+import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.TransactRequest;
+import io.meshkit.v1.TransactionOperation;
+import io.meshkit.v1.TransactionServiceGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -50,7 +56,8 @@ class ConfigReleaseIT {
         config(command + " -f " + Files.writeString(directory.resolve("new.conf"), content));
     }
 
-    private void killLeader() throws IOException {
+    /** Returns the directory of the node. */
+    private Path killLeader() throws IOException {
         Path quorum = directory.resolve("quorum");
         try (MeshKitClient client = MeshKitClient.open(ClientContext.load(quorum))) {
             Path pid = quorum.resolve(client.quorum().status().getLeader()).resolve("pid");
@@ -59,6 +66,7 @@ class ConfigReleaseIT {
                     .orElseThrow();
             assertThat(process.destroyForcibly()).isTrue();
             process.onExit().join();
+            return pid.getParent();
         }
     }
 
@@ -92,11 +100,18 @@ class ConfigReleaseIT {
         Path quorum = directory.resolve("quorum");
         write("put db", secret);
         cli.ok("quorum", "snapshot");
+        Path backups = Files.createDirectory(directory.resolve("backups"));
+        cli.ok("mesh", "backup", "save", backups.toString());
+        Path leaked = filesWith(backups, "").getFirst();
         write("put db", "clean");
         assertThat(filesWith(quorum, secret))
                 .anyMatch(file -> file.toString().endsWith(".sst"))
                 .anyMatch(file -> file.toString().contains("log_"));
-        killLeader();
+        // The others' padding does not fill this node's log file.
+        Files.writeString(
+                killLeader().resolve("server.yaml"),
+                "raft: {log-segment-bytes-max: 33554432}\n",
+                StandardOpenOption.APPEND);
 
         Cli.Result purge = cli.run("mesh config purge db --all --reason leak --yes".split(" "));
         assertThat(purge.err()).contains(": finished", ": no answer", "may still have the content");
@@ -107,9 +122,29 @@ class ConfigReleaseIT {
 
         // A refused write must not reach the Raft log.
         assertThatThrownBy(() -> write("put db", secret)).hasMessageContaining("was purged");
+        write("put db --request-id used", "clean");
+        assertThatThrownBy(() -> write("put db --request-id used", secret)).hasMessageContaining("request id");
+        try (MeshKitClient client = MeshKitClient.open(ClientContext.load(quorum))) {
+            TransactRequest transaction = TransactRequest.newBuilder()
+                    .addOperations(TransactionOperation.newBuilder()
+                            .setPutConfig(PutConfigRequest.newBuilder()
+                                    .setName("db")
+                                    .setText(client.config().get("db").getText().toBuilder()
+                                            .setContent(secret))))
+                    .build();
+            assertThatThrownBy(() ->
+                            client.call(TransactionServiceGrpc.getTransactMethod(), transaction, CallSettings.DEFAULT))
+                    .hasMessageContaining("was purged");
+        }
         assertThat(filesWith(quorum, secret)).isEmpty();
         assertThat(cli.ok("mesh", "audit", "verify")).contains("content was purged from 2");
         cli.ok("quorum", "hash");
+
+        cli.ok("mesh", "backup", "save", backups.toString());
+        assertThat(cli.run("quorum", "recover", "--from", leaked.toString(), "--dry-run")
+                        .err())
+                .contains("purged version of config db");
+        cli.ok("quorum", "recover", "--from", leaked.toString(), "--dry-run", "--restore-purged");
     }
 
     @Test

@@ -239,6 +239,21 @@ class ConfigReleaseTest extends GrantedCredentials {
     }
 
     @Test
+    void diff_skipsAnAbortedCandidate_andTheRollbackOfADeletionCanBeRepeated() throws Exception {
+        write("put undo", "a: 1\n");
+        write("put undo", "a: 2\n");
+        write("release undo", "a: 3\n");
+        ok("config abort undo");
+        assertThat(run("config diff undo").out()).contains("-a: 1", "+a: 2");
+
+        ok("config delete undo --yes");
+        ok("config rollback undo --request-id again");
+        ok("config rollback undo --request-id again");
+        assertThat(operator.config().get("undo").getMeta().getVersion()).isEqualTo(4);
+        assertThat(ok("config get undo")).isEqualTo("a: 2\n");
+    }
+
+    @Test
     void earlierExport_doesNotUndoAReleaseThatWasPromotedByItself() throws Exception {
         write("put auto", "a: 1\n");
         Files.writeString(state.resolve("auto.yaml"), exportOf("auto", "1"));

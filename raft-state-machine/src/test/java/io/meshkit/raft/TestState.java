@@ -75,6 +75,12 @@ public final class TestState implements StateFunction {
         return value == null ? 0 : ByteBuffer.wrap(value).getLong(8);
     }
 
+    /** Each command with the key {@code purge} asks the members to rewrite their files. */
+    @Override
+    public long purges(StoreView view) {
+        return count(view, "purge");
+    }
+
     @Override
     public List<Table> tables() {
         return List.of(ROWS, META);

@@ -133,6 +133,11 @@ final class RecoverCommand implements Callable<Integer> {
     boolean skipLeaseWait;
 
     @Option(
+            names = "--restore-purged",
+            description = "Use the backup even if a later one shows that its content was purged.")
+    boolean restorePurged;
+
+    @Option(
             names = "--lost-renewals",
             paramLabel = "WHICH",
             description = "The workload certificates to accept that were renewed after the source: verified (default),"
@@ -334,6 +339,7 @@ final class RecoverCommand implements Callable<Integer> {
             source = RecoverySource.open(
                     from,
                     history,
+                    restorePurged,
                     layout,
                     context.clusterId(),
                     scratch,

@@ -1,14 +1,17 @@
 package io.omnirelay.cli.snapshot;
 
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.config.RestoredDocuments;
+import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.PurgedContentHash;
+import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RestorePart;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /**
  * What the backups beside a restore point know about purges. A new quorum knows nothing of them.
@@ -42,7 +45,7 @@ public record LaterPurges(List<PurgedContentHash> hashes, List<ConfigPurge> reco
     }
 
     /** Each file that has any hashes has all up to its time, so the newest such file of each history is enough. */
-    static List<PurgedContentHash> hashesIn(List<SavedHistory> histories) {
+    private static List<PurgedContentHash> hashesIn(List<SavedHistory> histories) {
         return histories.stream()
                 .flatMap(
                         history -> history.files().reversed().stream()
@@ -54,24 +57,21 @@ public record LaterPurges(List<PurgedContentHash> hashes, List<ConfigPurge> reco
                 .toList();
     }
 
-    /** Returns the parts that tell the registry about one document's purges; none if nothing is known. */
-    public List<RestorePart> partsFor(String name) {
-        List<RestorePart> parts = new ArrayList<>(
-                partsOf(hashes.stream().filter(hash -> hash.getName().equals(name))));
-        records.stream()
-                .filter(purge -> purge.getName().equals(name))
-                .forEach(purge ->
-                        parts.add(RestorePart.newBuilder().addLaterPurges(purge).build()));
-        return parts;
+    /** @throws RegistryException PRECONDITION_FAILED if a later backup knows the record to have purged content */
+    public void requireNotPurged(RegistryRecord record) {
+        if (record.hasConfig() && covers(record.getConfig())) {
+            throw new RegistryException(RestoredDocuments.refusal(record.getConfig()));
+        }
+    }
+
+    public boolean covers(ConfigDocument saved) {
+        return RestoredDocuments.wasPurged(saved, hashes, records);
     }
 
     /** Returns parts with all hashes. */
     public List<RestorePart> hashParts() {
-        return partsOf(hashes.stream());
-    }
-
-    private static List<RestorePart> partsOf(Stream<PurgedContentHash> hashes) {
-        return hashes.gather(Gatherers.windowFixed(HASHES_PER_PART))
+        return hashes.stream()
+                .gather(Gatherers.windowFixed(HASHES_PER_PART))
                 .map(some -> RestorePart.newBuilder().addAllPurgedContent(some).build())
                 .toList();
     }

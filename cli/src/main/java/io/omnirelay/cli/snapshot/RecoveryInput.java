@@ -56,15 +56,16 @@ public final class RecoveryInput {
      * @param point the state to recover, which must be at the last revision of its backup file
      * @param accessFileHashes the hex hashes of the tokens in the access file, which a backup may lack
      */
-    public static Result write(RestorePoint point, List<String> accessFileHashes, Path target) throws IOException {
+    public static Result write(RestorePoint point, LaterPurges laterPurges, List<String> accessFileHashes, Path target)
+            throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(target))) {
-            return new RecoveryInput(out, accessFileHashes).write(point);
+            return new RecoveryInput(out, accessFileHashes).write(point, laterPurges);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
     }
 
-    private Result write(RestorePoint point) {
+    private Result write(RestorePoint point, LaterPurges laterPurges) {
         // Collect hashes from all files, because a backup saved without mesh.admin permission has none.
         for (BackupFile file : point.history().auditFiles(point.file())) {
             file.read(new BackupFile.Reader() {
@@ -96,7 +97,7 @@ public final class RecoveryInput {
             }
         });
         flush();
-        LaterPurges.hashesIn(List.of(point.history())).forEach(hash -> add(hash, () -> part.addPurgedContent(hash)));
+        laterPurges.hashes().forEach(hash -> add(hash, () -> part.addPurgedContent(hash)));
         usedHashes.forEach(hash -> add(hash, () -> part.addHashes(hash)));
         flush();
         return new Result(tokensLost, renewalKey);

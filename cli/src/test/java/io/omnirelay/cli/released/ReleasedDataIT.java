@@ -170,6 +170,9 @@ class ReleasedDataIT {
         assertThat(client.config().get("shop").getText().getContent()).isEqualTo("timeout: 1\n");
         quorum.ok("mesh", "config", "promote", "shop", "--yes");
         assertThat(client.config().get("shop").getText().getContent()).isEqualTo("timeout: 3\n");
+        // The upgrade is not finalized yet, so the node has to send the content.
+        quorum.ok("mesh", "config", "rollback", "shop");
+        assertThat(client.config().get("shop").getText().getContent()).isEqualTo("timeout: 1\n");
 
         assertThat(client.access().bindings(ListBindingsRequest.getDefaultInstance()))
                 .anyMatch(binding -> binding.getPrincipal().equals("jwt:departed") && binding.getBlocked());

@@ -27,14 +27,8 @@ final class DocumentWrites {
                 List.of(ConfigKind.CONFIG.refOrDefault(patch.getName()).name());
             case ReleaseConfigRequest release -> List.of(release.getName());
             case TransactRequest transaction ->
-                transaction.getOperationsList().stream()
-                        .filter(operation -> operation.hasPutConfig() || operation.hasPatchConfig())
-                        .flatMap(
-                                operation -> namesIn(
-                                        operation.hasPutConfig()
-                                                ? operation.getPutConfig()
-                                                : operation.getPatchConfig())
-                                        .stream())
+                writesIn(transaction).stream()
+                        .flatMap(write -> namesIn(write).stream())
                         .toList();
             case RestoreRequest restore ->
                 restore.getPart().getRecordsList().stream()
@@ -43,6 +37,17 @@ final class DocumentWrites {
                         .toList();
             default -> List.of();
         };
+    }
+
+    /** Returns the operations of a transaction that write documents, or else the request itself. */
+    static List<Message> writesIn(Message request) {
+        return request instanceof TransactRequest transaction
+                ? transaction.getOperationsList().stream()
+                        .filter(operation -> operation.hasPutConfig() || operation.hasPatchConfig())
+                        .<Message>map(operation ->
+                                operation.hasPutConfig() ? operation.getPutConfig() : operation.getPatchConfig())
+                        .toList()
+                : List.of(request);
     }
 
     static Message withoutPreconditions(Message request) {
@@ -73,10 +78,8 @@ final class DocumentWrites {
             case RestoreRequest restore
             when restore.hasPart() ->
                 restore.toBuilder()
-                        .setPart(restore.getPart().toBuilder()
-                                .clearAllowPurged()
-                                .clearPurgedContent()
-                                .clearLaterPurges())
+                        .setPart(
+                                restore.getPart().toBuilder().clearAllowPurged().clearPurgedContent())
                         .build();
             case PurgeConfigRequest purge -> purge.toBuilder().clearForce().build();
             default -> request;

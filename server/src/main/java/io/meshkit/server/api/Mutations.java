@@ -75,7 +75,9 @@ public record Mutations(
         // Admin mutations bypass the queue, so that operators can act on an overloaded quorum.
         try (TurnQueue.Turn turn = rpc.scope() == Scope.SCOPE_ADMIN ? null : queue.join(caller.name())) {
             // 1. Wait for the caller's turn. The retry of an applied mutation learns its outcome even under load.
-            boolean isApplied = turn != null && turn.isWaiting() && hasStoredOutcome(request, caller);
+            boolean mayBePurged = mayHavePurgedContent(request);
+            boolean isApplied =
+                    (mayBePurged || (turn != null && turn.isWaiting())) && hasStoredOutcome(request, caller);
             if (isApplied) {
                 release(turn);
             } else if (turn != null) {
@@ -100,7 +102,9 @@ public record Mutations(
                 barrier.confirm(deadline);
             }
             long lingerMs = turn == null || isApplied ? 0 : ConnectionBurst.lingerMs(command, deadline.remainingMs());
-            requireNothingPurged(rpc, known, command, caller);
+            if (mayBePurged && !Commands.options(command).getDryRun() && !isAnsweredLocally(command, isApplied)) {
+                DocumentWrites.writesIn(known).forEach(write -> requireNothingPurged(rpc, write, caller));
+            }
             CommandOutcome outcome = attempt(command, isApplied, false, lingerMs, deadline);
 
             // 4. Repeat a command that was too expensive for its log entry, without keeping ordinary ones waiting.
@@ -157,15 +161,20 @@ public record Mutations(
         }
     }
 
-    /** The Raft log has every command that was proposed, so a refusal by the state machine would put the secret back on disk. */
-    private void requireNothingPurged(Rpc rpc, Message request, Command command, Principal caller) {
+    private boolean mayHavePurgedContent(Message request) {
         List<String> names = DocumentWrites.namesIn(request);
-        if (names.isEmpty()
-                || Commands.options(command).getDryRun()
-                || !replica.read(view -> names.stream().anyMatch(name -> PurgedHashes.exist(view, name)))
-                || hasStoredOutcome(request, caller)) {
-            return;
-        }
+        return !names.isEmpty()
+                && replica.read(view -> names.stream().anyMatch(name -> PurgedHashes.exist(view, name)));
+    }
+
+    private boolean isAnsweredLocally(Command command, boolean isApplied) {
+        return isApplied
+                && replica.read(view ->
+                        stateMachine.earlierOutcome(view, command, false).isPresent());
+    }
+
+    /** The Raft log has every command that was proposed, so a refusal by the state machine would put the secret back on disk. */
+    private void requireNothingPurged(Rpc rpc, Message request, Principal caller) {
         // This node may be behind, so any other error is left to the leader.
         Command trial = Commands.wrap(DocumentWrites.withoutPreconditions(request), caller.caller());
         ErrorDetail refusal = replica.read(view -> stateMachine.dryRun(view, trial, clock.millis()))

@@ -1,9 +1,6 @@
 package io.omnirelay.cli.mesh.backup;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.GetQuorumStatusRequest;
-import io.meshkit.v1.GetQuorumStatusResponse;
-import io.meshkit.v1.QuorumServiceGrpc;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Names;
@@ -44,10 +41,11 @@ public final class RestorePointFlags {
 
     /** Returns the chosen point, after verifying its records. */
     public RestorePoint select(BackupFolder folder, Session session, Streams streams) {
-        GetQuorumStatusResponse status =
-                session.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
         RestorePointSelector selector = new RestorePointSelector(
-                folder, historyId, status.getClusterId(), note -> streams.err().println(Visible.escapeLine(note)));
+                folder,
+                historyId,
+                session.context().clusterId(),
+                note -> streams.err().println(Visible.escapeLine(note)));
         RestorePoint point = time != null
                 ? selector.pointAt(session.clock().parsePastTime("--time", time))
                 : revision != null ? selector.pointAt(revision) : selector.newest();

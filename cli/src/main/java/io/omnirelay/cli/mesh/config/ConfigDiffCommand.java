@@ -92,7 +92,8 @@ public final class ConfigDiffCommand implements Callable<Integer> {
             if (file == null && revisions.isEmpty()) {
                 List<ConfigVersion> history = documents.history(name).getVersionsList();
                 ConfigVersion last = history.stream()
-                        .filter(version -> version.getState() != ConfigVersionState.CONFIG_VERSION_STATE_UNDONE)
+                        .filter(version -> version.getState() != ConfigVersionState.CONFIG_VERSION_STATE_UNDONE
+                                && version.getState() != ConfigVersionState.CONFIG_VERSION_STATE_ABORTED)
                         .findFirst()
                         .orElse(history.getFirst());
                 return printDiff(

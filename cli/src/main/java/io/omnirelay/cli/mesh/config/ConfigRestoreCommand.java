@@ -3,16 +3,14 @@ package io.omnirelay.cli.mesh.config;
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.config.PurgedHashes;
+import io.meshkit.domain.config.RestoredDocuments;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.PutConfigRequest;
-import io.meshkit.v1.RegistryRecord;
 import io.omnirelay.cli.adapters.ConfigAdapter;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.backup.RestorePointFlags;
-import io.omnirelay.cli.ops.backup.PurgeCheck;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.snapshot.BackupFolder;
@@ -60,8 +58,10 @@ public final class ConfigRestoreCommand implements Callable<Integer> {
                 Session session = config.mesh.session()) {
             RestorePoint point = pointFlags.select(folder, session, streams);
             ConfigDocument saved = ConfigReleases.current(find(point));
-            if (!purged.isAllowed) {
-                requireNotPurged(new PurgeCheck(session, LaterPurges.find(source, folder, point)), saved);
+            if (!purged.isAllowed && LaterPurges.find(source, folder, point).covers(saved)) {
+                throw new RegistryException(RestoredDocuments.refusal(saved).toBuilder()
+                        .setHint("Choose a later backup, or add --allow-purged.")
+                        .build());
             }
             Documents documents = new Documents(config.mesh, session);
             ConfigDocument existing = documents.findExisting(name);
@@ -103,18 +103,5 @@ public final class ConfigRestoreCommand implements Callable<Integer> {
                     "Check the name. If the document had been deleted by then, choose an earlier --time or --revision.");
         }
         return found.getFirst();
-    }
-
-    private static void requireNotPurged(PurgeCheck check, ConfigDocument saved) {
-        try {
-            check.checkAgainstLaterBackups(
-                    RegistryRecord.newBuilder().setConfig(saved).build());
-        } catch (RegistryException e) {
-            throw e.detail().getField().equals(PurgedHashes.OVERRIDE_FIELD)
-                    ? new RegistryException(e.detail().toBuilder()
-                            .setHint("Choose a later backup, or add --allow-purged.")
-                            .build())
-                    : e;
-        }
     }
 }

@@ -156,6 +156,7 @@ public final class PurgeCommand implements Callable<Integer> {
                   - other documents, versions that differ in any byte, labels and reasons;
                   - earlier backups and exports, and copies of data directories. Save a new backup, and then delete them;
                   - the files, caches and logs of instances that received the content.
+                Other regions remove the content when they have replicated the purge.
                 """);
     }
 }

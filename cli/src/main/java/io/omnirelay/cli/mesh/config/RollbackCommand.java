@@ -6,10 +6,12 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.PutConfigRequest;
+import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.FirstAttempt;
 import io.omnirelay.cli.mesh.MutationFlags;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -77,7 +79,8 @@ public final class RollbackCommand implements Callable<Integer> {
         }
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
-            ConfigDocument existing = FirstAttempt.find(session, flags, "config", name)
+            Optional<RecordChange> firstAttempt = FirstAttempt.find(session, flags, "config", name);
+            ConfigDocument existing = firstAttempt
                     .map(change -> change.getBefore().getConfig())
                     .or(() -> documents.readIfAllowed(name))
                     .filter(ConfigDocument::hasMeta)
@@ -90,7 +93,13 @@ public final class RollbackCommand implements Callable<Integer> {
                 revision =
                         documents.getByNumber(name, targetVersion).getVersion().getRevision();
             } else {
-                revision = previousRevision(documents, existing);
+                revision = previousRevision(
+                        documents,
+                        existing,
+                        firstAttempt
+                                .map(change ->
+                                        change.getAfter().getConfig().getMeta().getModRevision())
+                                .orElse(Long.MAX_VALUE));
             }
             flags.createsOnly = existing == null && flags.ifMatch.isEmpty();
             documents.write(
@@ -105,9 +114,13 @@ public final class RollbackCommand implements Callable<Integer> {
         return 0;
     }
 
-    private long previousRevision(Documents documents, @Nullable ConfigDocument existing) {
+    /** @param writtenAt the revision that an earlier attempt has written; the history from there on does not count */
+    private long previousRevision(Documents documents, @Nullable ConfigDocument existing, long writtenAt) {
         ConfigVersion last = existing == null
-                ? documents.history(name).getVersions(0)
+                ? documents.history(name).getVersionsList().stream()
+                        .filter(version -> version.getRevision() < writtenAt)
+                        .findFirst()
+                        .orElse(ConfigVersion.getDefaultInstance())
                 : documents
                         .getVersion(
                                 name, ConfigReleases.current(existing).getMeta().getModRevision())
@@ -116,8 +129,7 @@ public final class RollbackCommand implements Callable<Integer> {
         long revision = existing == null && !last.getDeleted() ? last.getRevision() : last.getPreviousRevision();
         if (revision == 0) {
             throw RegistryException.precondition(
-                    "config " + name + " has no previous version, because it has not changed since it was created",
-                    Documents.historyHint(name));
+                    "config " + name + " has no previous version that is still kept", Documents.historyHint(name));
         }
         if (existing != null) {
             // A change that someone else applies in the meantime must not be overwritten.

@@ -1,7 +1,6 @@
 package io.omnirelay.cli.ops.backup;
 
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RestorePart;
 import io.meshkit.v1.RestoreRequest;
 import io.meshkit.v1.SnapshotServiceGrpc;
@@ -28,7 +27,7 @@ public final class PurgeCheck {
     public void requireNothingPurged(RestorePoint point) {
         point.forEachRecord(record -> {
             if (record.hasConfig() && MessageNesting.isRestorable(record)) {
-                checkAgainstLaterBackups(record);
+                laterPurges.requireNotPurged(record);
                 if (partBytes + record.getSerializedSize() > PART_BYTES) {
                     flush();
                 }
@@ -39,28 +38,17 @@ public final class PurgeCheck {
         flush();
     }
 
-    /** @throws RegistryException PRECONDITION_FAILED if a later backup knows the document to be purged */
-    public void checkAgainstLaterBackups(RegistryRecord document) {
-        laterPurges
-                .partsFor(document.getConfig().getName())
-                .forEach(known -> ask(known.toBuilder().addRecords(document)));
-    }
-
     private void flush() {
         if (partBytes > 0) {
-            ask(part);
+            session.call(
+                    SnapshotServiceGrpc.getRestoreMethod(),
+                    RestoreRequest.newBuilder()
+                            .setRestoreId("check")
+                            .setCheck(part)
+                            .build(),
+                    MutationOptions.newBuilder().setDryRun(true).build());
             part.clear();
             partBytes = 0;
         }
-    }
-
-    private void ask(RestorePart.Builder check) {
-        session.call(
-                SnapshotServiceGrpc.getRestoreMethod(),
-                RestoreRequest.newBuilder()
-                        .setRestoreId("check")
-                        .setCheck(check)
-                        .build(),
-                MutationOptions.newBuilder().setDryRun(true).build());
     }
 }

@@ -5,6 +5,7 @@ import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.RecoveryTask;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.snapshot.BackupFolder;
+import io.omnirelay.cli.snapshot.LaterPurges;
 import io.omnirelay.cli.snapshot.RecoveryInput;
 import io.omnirelay.cli.snapshot.RestorePoint;
 import io.omnirelay.cli.snapshot.RestorePointSelector;
@@ -43,6 +44,7 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
     public static RecoverySource open(
             Path sourcePath,
             @Nullable String history,
+            boolean restorePurged,
             Layout layout,
             String clusterId,
             Path scratch,
@@ -78,9 +80,14 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
                                 + " different quorum, use: omnirelay mesh backup restore DIR");
             }
             point.verifyDigest();
+            LaterPurges laterPurges = LaterPurges.find(sourcePath, folder, point);
+            if (!restorePurged) {
+                point.forEachRecord(laterPurges::requireNotPurged);
+            }
             Path convertedBackup = scratch.resolve("backup");
             // Convert the backup, given the token hashes that the quorum's access file still holds.
-            RecoveryInput.Result input = RecoveryInput.write(point, accessFileHashes(layout), convertedBackup);
+            RecoveryInput.Result input =
+                    RecoveryInput.write(point, laterPurges, accessFileHashes(layout), convertedBackup);
             if (input.tokensLost() > 0) {
                 problems.add("The backup has no hash for " + input.tokensLost()
                         + " of its tokens. These tokens will stop working, and must be issued again.");

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * the entry of the deletion is compacted.
  */
 public final class ConfigHistory {
-    private static final int MAX_VERSIONS = DomainLimits.CONFIG_VERSIONS_KEPT;
+    static final int MAX_VERSIONS = DomainLimits.CONFIG_VERSIONS_KEPT;
     private static final long SCAN_BYTES_MAX = 8 << 20;
 
     private ConfigHistory() {}
@@ -58,27 +58,6 @@ public final class ConfigHistory {
                 .findFirst()
                 .or(() -> firstVersionFrom(view, name, revision)
                         .filter(found -> found.summary().getRevision() == revision))
-                .orElse(null);
-    }
-
-    /**
-     * Returns the document as written at that revision, or null. The purges of feature level 7 are replayed with this,
-     * so it finds only the version that the revision's own entry has, or one that {@link #listVersions} returns.
-     */
-    static @Nullable ConfigDocument getAtRevision(StoreView view, String name, long revision) {
-        AuditEntry entry = Journal.get(view, revision);
-        return Stream.ofNullable(entry)
-                .flatMap(each -> changesOf(each, name))
-                .map(change -> change.getAfter().getConfig())
-                .filter(after -> revision(after) == revision)
-                .map(after -> EncodedDocuments.releaseOf(after).getCandidate().getModRevision() == revision
-                        ? EncodedDocuments.candidateVersion(after)
-                        : EncodedDocuments.currentVersion(after))
-                .findFirst()
-                .or(() -> listVersions(view, name).stream()
-                        .filter(version -> version.summary().getRevision() == revision)
-                        .flatMap(version -> Stream.ofNullable(version.config()))
-                        .findFirst())
                 .orElse(null);
     }
 

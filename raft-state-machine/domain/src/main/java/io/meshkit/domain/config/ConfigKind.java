@@ -98,16 +98,20 @@ public final class ConfigKind extends AbstractRecordKind<ConfigDocument> {
     public long firstVersion(CommandContext context, String name) {
         return context.featureLevel() < FeatureLevel.UNIQUE_VERSIONS
                 ? 1
-                : VersionScan.until(context.view(), name, scan -> scan.size() > 2)
+                : VersionScan.until(context.view(), name, scan -> scan.size() > ConfigHistory.MAX_VERSIONS)
                                 .highestNumber()
                         + 1;
     }
 
     /** The steps of a release create no version, and the number of an aborted candidate is not used again. */
     @Override
-    public long nextVersion(ConfigDocument before, ConfigDocument after) {
+    public long nextVersion(CommandContext context, ConfigDocument before, ConfigDocument after) {
         ConfigRelease release = EncodedDocuments.releaseOf(after);
-        return release.hasCurrent() ? release.getCurrent().getVersion() : highestVersion(before) + 1;
+        if (release.hasCurrent()) {
+            return release.getCurrent().getVersion();
+        }
+        long next = highestVersion(before) + 1;
+        return context.mayBeRestored(before.getMeta()) ? Math.max(next, firstVersion(context, before.getName())) : next;
     }
 
     static long highestVersion(ConfigDocument config) {

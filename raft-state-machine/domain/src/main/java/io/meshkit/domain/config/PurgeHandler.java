@@ -8,7 +8,6 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.policies.ApprovalKind;
-import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -61,44 +60,7 @@ final class PurgeHandler {
         }
         return context.featureLevel() >= FeatureLevel.PURGE_HASHES
                 ? new PurgeByContent(context, name, record, earlier).decide(request)
-                : purgeByRevision(context, request, record, earlier);
-    }
-
-    /** The rule of feature level 7. */
-    private static Decision<ConfigPurge> purgeByRevision(
-            CommandContext context,
-            PurgeConfigRequest request,
-            @Nullable ConfigDocument record,
-            @Nullable ConfigPurge earlier) {
-        String name = request.getName();
-        // Without a document, every revision so far lies before the current one.
-        long current = record == null ? context.modRevision() : revisionOf(EncodedDocuments.currentVersion(record));
-        List<RevisionRange> ranges = new ArrayList<>(earlier == null ? List.of() : earlier.getRevisionsList());
-        if (request.getAll()) {
-            // An unknown name is accepted: approval requests and the nodes' files can outlast a document's history.
-            ranges.add(range(0, current - 1));
-            if (record != null && revisionOf(record) > current) {
-                // These are the aborted candidates since the current version.
-                ranges.add(range(current + 1, revisionOf(record)));
-            }
-        }
-        for (long revision : request.getRevisionsList()) {
-            ConfigDocument version = ConfigHistory.getAtRevision(context.view(), name, revision);
-            if (version == null) {
-                return Decision.refuse(ConfigQueries.noSuchVersion(name, revision));
-            }
-            if (revisionOf(version) == current) {
-                return Decision.refuse(Errors.precondition(
-                        "version " + version.getMeta().getVersion() + " of config " + name
-                                + " is the current one, which cannot be purged",
-                        "First store a version without the secret, roll back, or delete the document."));
-            }
-            ranges.add(range(revisionOf(version), revisionOf(version)));
-        }
-        return Decision.put(ConfigPurge.newBuilder()
-                .setName(name)
-                .addAllRevisions(merged(ranges))
-                .build());
+                : PurgeByRevision.decide(context, request, record, earlier);
     }
 
     /** An open request must keep its content for the approvers, and could write the secret again. */
@@ -134,9 +96,5 @@ final class PurgeHandler {
 
     static RevisionRange range(long first, long last) {
         return RevisionRange.newBuilder().setFirst(first).setLast(last).build();
-    }
-
-    private static long revisionOf(ConfigDocument config) {
-        return config.getMeta().getModRevision();
     }
 }

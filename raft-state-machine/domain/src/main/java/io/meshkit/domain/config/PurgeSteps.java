@@ -16,8 +16,10 @@ import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.Approval;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.ConfigVersionRow;
@@ -168,6 +170,10 @@ public final class PurgeSteps {
             context.putMeta(FINISHED_KEY, Int64Value.of(finished(context.view()) + 1));
             return null;
         }
+        if (context.featureLevel() >= FeatureLevel.PURGE_HASHES && removeEarlierRequests()) {
+            // The audit entry of this command has their content too.
+            return PurgeProgressRow.getDefaultInstance();
+        }
         PurgeProgressRow progress = before;
         while (phaseOf(progress) != Phase.PADDING && bytesRead < Budget.STEPS_BYTES_MAX) {
             boolean mustRepeat = progress.getMustRepeat();
@@ -180,6 +186,18 @@ public final class PurgeSteps {
             }
         }
         return progress;
+    }
+
+    /** Only the primary's open requests prevent a purge, so a former primary may still have some. */
+    private boolean removeEarlierRequests() {
+        List<Approval> requests = ApprovalKind.APPROVAL.all(context.view()).stream()
+                .filter(approval -> PurgedContent.writesDocument(approval, purge.getName())
+                        && Times.unixMs(approval.getMeta().getUpdatedAt())
+                                < Times.unixMs(purge.getMeta().getUpdatedAt()))
+                .toList();
+        context.runUnchecked(
+                () -> requests.forEach(approval -> context.remove(ApprovalKind.APPROVAL.refOf(approval), approval)));
+        return !requests.isEmpty();
     }
 
     /** Continues a phase until it or the step's budget ends. */

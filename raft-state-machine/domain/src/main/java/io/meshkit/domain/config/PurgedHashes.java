@@ -29,7 +29,9 @@ import java.security.MessageDigest;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +87,15 @@ public final class PurgedHashes {
                 .filter(Objects::nonNull)
                 .max(Comparator.comparingLong(PurgedContentHash::getRevision))
                 .orElse(null);
+    }
+
+    static boolean isAmong(List<PurgedContentHash> hashes, ConfigDocument version) {
+        Map<ByteString, ByteString> bySalt = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+        return hashes.stream()
+                .filter(hash -> hash.getName().equals(version.getName()))
+                .anyMatch(hash -> hash.getSha256()
+                        .equals(bySalt.computeIfAbsent(
+                                hash.getSalt(), salt -> hashOf(version, salt, 0).getSha256())));
     }
 
     static PurgedContentHash hashOf(ConfigDocument version, ByteString salt, long purgeRevision) {

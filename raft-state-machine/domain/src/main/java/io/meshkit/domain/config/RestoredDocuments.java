@@ -8,10 +8,12 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.PurgedContentHash;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RestorePart;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what the restore of a backup makes of a config document. */
@@ -29,22 +31,31 @@ public final class RestoredDocuments {
                 : part.getRecordsList().stream()
                         .filter(RegistryRecord::hasConfig)
                         .map(RegistryRecord::getConfig)
-                        .filter(saved -> wasPurged(context.view(), saved, part.getLaterPurgesList()))
+                        .filter(saved -> wasPurged(context.view(), saved))
                         .findFirst()
-                        .map(saved -> Errors.ofField(
-                                ErrorCode.PRECONDITION_FAILED,
-                                PurgedHashes.OVERRIDE_FIELD,
-                                "the backup has a purged version of config " + saved.getName(),
-                                "Restore a later backup. Or add --restore-purged, or set allowPurged, and then replace"
-                                        + " and purge the version again."))
+                        .map(RestoredDocuments::refusal)
                         .orElse(null);
     }
 
-    private static boolean wasPurged(StoreView view, ConfigDocument saved, List<ConfigPurge> laterPurges) {
+    public static ErrorDetail refusal(ConfigDocument saved) {
+        return Errors.ofField(
+                ErrorCode.PRECONDITION_FAILED,
+                PurgedHashes.OVERRIDE_FIELD,
+                "the backup has a purged version of config " + saved.getName(),
+                "Restore a later backup. Or add --restore-purged, or set allowPurged, and then replace and purge the version again.");
+    }
+
+    private static boolean wasPurged(StoreView view, ConfigDocument saved) {
         return ConfigKind.versionsOf(saved).stream()
-                .anyMatch(version -> PurgedHashes.find(view, version) != null
-                        || PurgedHashes.wasPurgedWithoutHash(view, version)
-                        || laterPurges.stream()
+                .anyMatch(version ->
+                        PurgedHashes.find(view, version) != null || PurgedHashes.wasPurgedWithoutHash(view, version));
+    }
+
+    /** Returns true if these hashes or purges, which come from later backups, cover a version in the saved record. */
+    public static boolean wasPurged(ConfigDocument saved, List<PurgedContentHash> hashes, List<ConfigPurge> purges) {
+        return ConfigKind.versionsOf(saved).stream()
+                .anyMatch(version -> PurgedHashes.isAmong(hashes, version)
+                        || purges.stream()
                                 .anyMatch(purge -> purge.getName().equals(saved.getName())
                                         && ConfigPurgeKind.covers(
                                                 purge, version.getMeta().getModRevision())));
@@ -57,13 +68,17 @@ public final class RestoredDocuments {
     public static ConfigDocument toRecord(CommandContext context, ConfigDocument saved) {
         VersionScan history = VersionScan.until(context.view(), saved.getName(), scan -> scan.size() > VERSIONS_READ);
         ConfigDocument version = ConfigReleases.current(saved);
-        boolean isPurged = wasPurged(context.view(), saved, List.of());
+        boolean isPurged = wasPurged(context.view(), saved);
         if (!isPurged && history.endsWith(saved)) {
             return saved;
         }
         if (!isPurged && history.size() == 0) {
             ConfigHistory.addRow(context, version);
             return saved;
+        }
+        Optional<ConfigDocument> copy = history.restoredCopyOf(version);
+        if (!isPurged && copy.isPresent()) {
+            return copy.get();
         }
         RecordMeta.Builder meta = version.getMeta().toBuilder()
                 .setVersion(Math.max(history.highestNumber(), ConfigKind.highestVersion(saved)) + 1)

@@ -55,6 +55,7 @@ public final class Rollbacks {
                         ErrorCode.PRECONDITION_FAILED,
                         "allowWithdrawn",
                         "version " + version.getVersion() + " of config " + name + " " + problem,
-                        "Choose another version. To use this one anyway, add --allow-withdrawn, or set allowWithdrawn.");
+                        "Choose another version from: omnirelay mesh config history " + name
+                                + ". To use this one anyway, add --allow-withdrawn, or set allowWithdrawn.");
     }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -175,6 +176,18 @@ final class VersionScan {
                 && EncodedDocuments.hasContent(found)
                 && lastChangeRevision <= earlier.getMeta().getModRevision()
                 && !removedVersions.containsKey(byPosition.firstKey());
+    }
+
+    /** Returns the newest version if a restore has written it from this one, and nothing has changed since. */
+    Optional<ConfigDocument> restoredCopyOf(ConfigDocument earlier) {
+        return Optional.ofNullable(byPosition.firstEntry())
+                .flatMap(newest -> newest.getValue().content())
+                .filter(copy -> copy.getMeta().getRestoredFromRevision()
+                                == earlier.getMeta().getModRevision()
+                        && copy.getMeta()
+                                .getLabelsMap()
+                                .equals(earlier.getMeta().getLabelsMap())
+                        && EncodedDocuments.contentOf(copy).equals(EncodedDocuments.contentOf(earlier)));
     }
 
     /** Returns the versions and deletions, newest first, each with its state and its predecessor. */

@@ -249,6 +249,12 @@ public final class CommandContext {
             throw new IllegalStateException(
                     "feature level " + level + " is not above the current " + counters.featureLevel);
         }
+        if (nextRevision > 1
+                && counters.featureLevel < FeatureLevel.UNIQUE_VERSIONS
+                && level >= FeatureLevel.UNIQUE_VERSIONS) {
+            // Earlier levels have not recorded their restores.
+            counters.restoredRevision = Math.max(counters.revision, counters.lastModRevision);
+        }
         counters.featureLevel = level;
         // For a new quorum, also record the level at which it began.
         if (nextRevision == 1 && level >= FeatureLevel.PEER_INDEXES) {
@@ -529,7 +535,10 @@ public final class CommandContext {
         RecordMeta.Builder meta = before == null
                 ? RecordMeta.newBuilder().setCreateRevision(revision)
                 : kind.meta(before).toBuilder().clearLabels().clearAnnotations().clearRestoredFromRevision();
-        meta.setVersion(before == null ? kind.firstVersion(this, ref.name()) : nextVersion(ref, before, candidate))
+        meta.setVersion(
+                        before == null
+                                ? kind.firstVersion(this, ref.name())
+                                : kind.nextVersion(this, before, candidate))
                 .setModRevision(revision)
                 .setUpdatedAt(time())
                 .setUpdatedBy(caller.principal())
@@ -542,13 +551,9 @@ public final class CommandContext {
         return kind.withDerivedFields(kind.withMeta(candidate, meta.build()));
     }
 
-    /** A restored record has the number that the backup gave it, so its next one skips those that the restore has undone. */
-    private <T extends Message> long nextVersion(RecordRef<T> ref, T before, T candidate) {
-        RecordMeta meta = ref.kind().meta(before);
-        long next = ref.kind().nextVersion(before, candidate);
-        return next > meta.getVersion() && meta.getModRevision() <= counters.restoredRevision
-                ? Math.max(next, Journal.lastVersion(overlay, kinds(), ref, meta) + 1)
-                : next;
+    /** Returns true if a restore may have written this header, so that higher version numbers can be in use. */
+    public boolean mayBeRestored(RecordMeta meta) {
+        return meta.getModRevision() <= counters.restoredRevision;
     }
 
     /**

@@ -26,6 +26,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,9 @@ public final class Journal {
 
     /** The size of the encoded hash field: one byte each for the tag and the length, and the hash. */
     private static final int HASH_FIELD_BYTES = 2 + StateRows.HASH_BYTES;
+
+    /** Limits the search for a record's version numbers, which is part of a write. */
+    private static final int INDEX_ROWS_MAX = 100;
 
     /** Holds the uncompressed row while it is hashed and compressed. Reused for all commands of a log entry. */
     private byte[] buffer = Bytes.NONE;
@@ -225,23 +229,37 @@ public final class Journal {
         return row == null ? null : JournalRows.parse(row);
     }
 
-    /** Returns the version number of the record's last change that the journal has, or else that of its header. */
-    static long lastVersion(StoreView view, KindCatalog kinds, RecordRef<?> ref, RecordMeta header) {
+    /** Returns the highest version number that the header or the journal has for the record. */
+    static long highestVersion(CommandContext context, RecordRef<?> ref, RecordMeta header) {
         byte[] prefix = RowKeys.auditByRecordPrefix(ref.kind().name(), ref.name());
-        try (Cursor index = view.scanDescending(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
-            if (!index.next() || RowKeys.revisionOf(index.key()) == header.getModRevision()) {
-                return header.getVersion();
+        long highest = header.getVersion();
+        long createRevision = Long.MAX_VALUE;
+        try (Cursor index = context.view().scanDescending(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
+            for (int rows = 0;
+                    rows < INDEX_ROWS_MAX && createRevision > header.getCreateRevision() && index.next();
+                    rows++) {
+                long revision = RowKeys.revisionOf(index.key());
+                if (revision == header.getModRevision()) {
+                    break;
+                }
+                // If the record was deleted and created again, the last change before each creation counts too.
+                if (revision < createRevision) {
+                    RecordMeta last = headerIn(context, revision, ref).orElse(header);
+                    highest = Math.max(highest, last.getVersion());
+                    createRevision = last.getCreateRevision();
+                }
             }
-            return Objects.requireNonNull(get(view, RowKeys.revisionOf(index.key()))).getChangesList().stream()
-                    .filter(change -> change.getKind().equals(ref.kind().name())
-                            && change.getName().equals(ref.name()))
-                    .map(change -> change.hasAfter() ? change.getAfter() : change.getBefore())
-                    .mapToLong(record -> kinds.kindOf(record)
-                            .meta(KindCatalog.unwrap(record))
-                            .getVersion())
-                    .findFirst()
-                    .orElse(header.getVersion());
         }
+        return highest;
+    }
+
+    private static Optional<RecordMeta> headerIn(CommandContext context, long revision, RecordRef<?> ref) {
+        return Objects.requireNonNull(get(context.view(), revision)).getChangesList().stream()
+                .filter(change -> change.getKind().equals(ref.kind().name())
+                        && change.getName().equals(ref.name()))
+                .map(change -> change.hasAfter() ? change.getAfter() : change.getBefore())
+                .map(record -> context.kinds().kindOf(record).meta(KindCatalog.unwrap(record)))
+                .findFirst();
     }
 
     /** Receives the entries of a scan. */

@@ -93,9 +93,13 @@ public interface RecordKind<T extends Message> {
         return 1;
     }
 
-    /** Returns the version number that a record gets when it changes. */
-    default long nextVersion(T before, T after) {
-        return meta(before).getVersion() + 1;
+    /** Returns the version number that a record gets when it changes. It skips those that a restore has undone. */
+    default long nextVersion(CommandContext context, T before, T after) {
+        RecordMeta meta = meta(before);
+        return 1
+                + (context.mayBeRestored(meta)
+                        ? Journal.highestVersion(context, refOf(before), meta)
+                        : meta.getVersion());
     }
 
     /** Returns the record with its computed fields filled in from its other fields and its header. */

@@ -7,6 +7,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Backup;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
+import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigVersion;
@@ -16,9 +17,11 @@ import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GetConfigVersionRequest;
 import io.meshkit.v1.GetConfigVersionResponse;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
 import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.RestorePart;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -159,5 +162,55 @@ class ConfigVersionsTest extends ConfigFixture {
         Message again = put("first").toBuilder().setAllowPurged(true).build();
         assertThat(registry.mutate(writer, again).error().getMessage()).contains("only an administrator");
         assertThat(registry.mutate(Registry.ROOT, again).error()).isNull();
+    }
+
+    @Test
+    void restoreOfTheSameBackup_writesNoFurtherVersion() {
+        ok(put("good"));
+        Backup good = backup();
+        ok(put("bad"));
+        good.restore(registry);
+        ConfigDocument restored = record();
+
+        good.restore(registry);
+        assertThat(record()).isEqualTo(restored);
+    }
+
+    @Test
+    void numbersThatARestoreOfRelease7HasUndone_areNotUsedAgain() {
+        try (Registry earlier = new Registry().atLevel(7)) {
+            earlier.mutate(put("good"));
+            Backup backup = Backup.of(earlier, "q");
+            List.of("bad", "worse").forEach(content -> earlier.mutate(put(content)));
+            backup.restore(earlier);
+            earlier.mutate(put("second again"));
+            earlier.atLevel(8);
+
+            earlier.mutate(put("new"));
+            assertThat(ConfigKind.find(earlier.store, "app").getMeta().getVersion())
+                    .isEqualTo(4);
+        }
+    }
+
+    @Test
+    void numbersOfAnotherKind_skipThoseFromBeforeItsDeletion() {
+        IntFunction<Message> register = number ->
+                Make.register(Peer.newBuilder().setId("p").setZone("z" + number).build()).toBuilder()
+                        .setReplace(true)
+                        .build();
+        ok(register.apply(1));
+        Backup backup = backup();
+        ok(register.apply(2));
+        ok(register.apply(3));
+        ok(Make.deregister("p"));
+        ok(register.apply(4));
+        backup.restore(registry);
+
+        ok(register.apply(5));
+        assertThat(PeerKind.PEER
+                        .get(registry.store, PeerKind.PEER.ref("p"))
+                        .getMeta()
+                        .getVersion())
+                .isEqualTo(4);
     }
 }

@@ -10,9 +10,11 @@ import io.meshkit.domain.Mesh;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.TransactHandlerTest;
 import io.meshkit.domain.config.ConfigHistory;
+import io.meshkit.domain.config.PurgeSteps;
 import io.meshkit.domain.config.Version;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.policies.ApprovalKind;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.watch.WatchFilter;
@@ -28,6 +30,8 @@ import io.meshkit.v1.HashReplicatedRecordsRequest;
 import io.meshkit.v1.HashReplicatedRecordsResponse;
 import io.meshkit.v1.LeaseStep;
 import io.meshkit.v1.LeaveReplicationRequest;
+import io.meshkit.v1.ListAuditRequest;
+import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.Peer;
@@ -321,5 +325,34 @@ class ReplicationTest {
 
     private HashReplicatedRecordsResponse hash(String region, HashReplicatedRecordsRequest.Builder request) {
         return mesh.regions.get(region).query(request.build(), HashReplicatedRecordsResponse.class);
+    }
+
+    @Test
+    void purge_removesTheRequestsThatAFormerPrimaryStillHas() {
+        Message secret = Make.request("PutConfig name: 'app' text {content: 'secret'}");
+        mesh.accept("eu", secret);
+        mesh.accept("eu", Make.request("PutConfig name: 'app' text {content: 'clean'}"));
+        mesh.accept(
+                "eu",
+                Make.request("PutActionPolicy action_policy {id: 'two' verbs: 'PutConfig' required_approvals: 1}"));
+        mesh.accept("eu", Registry.with(secret, options -> options.setRequestApproval(true)));
+        mesh.settle();
+        mesh.accept("eu", mesh.promotion("eu", "us").build());
+        mesh.settle();
+        Registry follower = mesh.regions.get("eu");
+        mesh.regions.get("us").nowMs = follower.nowMs + 1_000;
+
+        mesh.accept("us", Make.request("PurgeConfig options {reason: 'leak'} name: 'app' all: true"));
+        mesh.settle();
+        assertThat(ApprovalKind.APPROVAL.all(follower.store)).hasSize(1);
+        for (Message step; (step = PurgeSteps.nextRequest(follower.store, 8)) != null; ) {
+            follower.apply(Mesh.system(step));
+        }
+
+        assertThat(ApprovalKind.APPROVAL.all(follower.store)).isEmpty();
+        assertThat(follower.query(ListAuditRequest.getDefaultInstance(), ListAuditResponse.class)
+                        .toString())
+                .contains("clean")
+                .doesNotContain("secret");
     }
 }

@@ -8,10 +8,12 @@ import com.codahale.metrics.Counter;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Command;
+import io.meshkit.v1.ContinuePurgeRequest;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.PatchConfigRequest;
+import io.meshkit.v1.PurgeConfigRequest;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RevokeAccessRequest;
 import io.meshkit.v1.TransactRequest;
@@ -65,6 +67,12 @@ class DiskGateTest {
         gate.updateLocal(0, 0);
 
         for (Command removal : List.of(
+                Command.newBuilder()
+                        .setPurgeConfig(PurgeConfigRequest.getDefaultInstance())
+                        .build(),
+                Command.newBuilder()
+                        .setContinuePurge(ContinuePurgeRequest.getDefaultInstance())
+                        .build(),
                 Command.newBuilder()
                         .setDeleteConfig(DeleteConfigRequest.getDefaultInstance())
                         .build(),
