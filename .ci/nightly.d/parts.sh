@@ -238,6 +238,13 @@ rules() {
         -Dsurefire.failIfNoSpecifiedTests=false -Drules.seed="$seed" -Drules.runs="$count"
 }
 
+gradual() {
+    local count
+    count=$(size 10000 300)
+    within $((count / 5 + spare_s)) mvn -B -ntp -q -Dquick -pl server -am package -Dtest=ReleaseProperties \
+        -Dsurefire.failIfNoSpecifiedTests=false -Dreleases.seed="$seed" -Dreleases.schedules="$count"
+}
+
 simulation() {
     # Less inlining, as in a node: at first the compiler takes a whole core.
     local flags='-XX:+UseParallelGC -Xms1g -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6'

@@ -2,6 +2,8 @@ package io.meshkit.api;
 
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigReleaseInstance;
+import io.meshkit.v1.ConfigReleaseInstanceState;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigVersion;
@@ -10,13 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * Says which version of a config document an instance gets during a gradual release. Instances decide that themselves,
- * and the leader uses the same rule to know which of them it has to hear from.
- */
+/** Says which version of a config document an instance gets during a gradual release. */
 public final class ConfigReleases {
-    /** The number of positions, and the threshold at which all instances get the candidate. */
-    public static final int POSITIONS = 1_000_000_000;
+    private static final int POSITIONS = 1_000_000_000;
 
     private ConfigReleases() {}
 
@@ -32,13 +30,26 @@ public final class ConfigReleases {
 
     /** Returns true if the release is running, and its candidate is meant for the instance. */
     public static boolean selects(ConfigRelease release, String instance, Map<String, String> labels) {
-        ConfigReleasePlan plan = release.getPlan();
-        return isRunning(release)
-                && (plan.getInstancesList().contains(instance)
-                        || (plan.getLabelsCount() > 0
-                                && labels.entrySet()
-                                        .containsAll(plan.getLabelsMap().entrySet()))
-                        || position(release, instance) < release.getThreshold());
+        if (!isRunning(release)) {
+            return false;
+        }
+        int position = position(release, instance);
+        return names(release.getPlan(), instance, labels)
+                || (release.getInstancesCount() == 0
+                        ? position < release.getThreshold()
+                        : release.getInstancesList().stream()
+                                .anyMatch(chosen -> chosen.getPosition() == position && !hasLeft(chosen)));
+    }
+
+    /** Returns true if the plan gives the instance the candidate at once, by its name or its labels. */
+    public static boolean names(ConfigReleasePlan plan, String instance, Map<String, String> labels) {
+        return plan.getInstancesList().contains(instance)
+                || (plan.getLabelsCount() > 0
+                        && labels.entrySet().containsAll(plan.getLabelsMap().entrySet()));
+    }
+
+    public static boolean hasLeft(ConfigReleaseInstance instance) {
+        return instance.getState() == ConfigReleaseInstanceState.CONFIG_RELEASE_INSTANCE_STATE_LEFT;
     }
 
     /** Returns the instance's place in the order in which percentages select instances. Each release has its own order. */

@@ -14,7 +14,11 @@ public final class PeerFitness {
 
     /** Returns false if the peer is overloaded or failing, and should be called only as a last resort. */
     public static boolean isFit(Peer peer) {
-        return peer.getHealth().getBackpressure() < BACKPRESSURE_MAX
-                && peer.getHealth().getErrorRate() < ERROR_RATE_MAX;
+        return peer.getHealth().getBackpressure() < BACKPRESSURE_MAX && !isFailing(peer);
+    }
+
+    /** Returns true if at least half of the peer's requests fail. */
+    public static boolean isFailing(Peer peer) {
+        return peer.getHealth().getErrorRate() >= ERROR_RATE_MAX;
     }
 }

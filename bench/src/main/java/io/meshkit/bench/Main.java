@@ -7,6 +7,7 @@ import io.meshkit.bench.run.ConsulCommand;
 import io.meshkit.bench.run.DetectionCommand;
 import io.meshkit.bench.run.EverydayCommand;
 import io.meshkit.bench.run.GrowthCommand;
+import io.meshkit.bench.run.ReleaseCommand;
 import io.meshkit.bench.run.RunCommand;
 import io.meshkit.bench.run.TransportsCommand;
 import io.meshkit.bench.run.WatchCommand;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
             TransportsCommand.class,
             WatchCommand.class,
             XdsCommand.class,
+            ReleaseCommand.class,
             ConsulCommand.class,
             DetectionCommand.class,
             EverydayCommand.class,

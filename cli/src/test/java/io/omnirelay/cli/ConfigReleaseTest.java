@@ -11,6 +11,8 @@ import io.meshkit.v1.ConfigVersion;
 import io.omnirelay.internal.config.InstanceIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +121,69 @@ class ConfigReleaseTest extends GrantedCredentials {
         assertThat(operator.config().get("cart").getRelease().getPlan())
                 .isEqualTo(during.getRelease().getPlan());
         ok("config abort cart");
+    }
+
+    @Test
+    void candidate_isAppliedWhenTheListenersHaveReturned_andFollowFailsIfOneThrows() throws Exception {
+        write("put slow", "port: 1\n");
+        CompletableFuture<Void> listener = new CompletableFuture<>();
+        try (LiveConfig<Settings> live = operator.config().watch("slow", Settings.class)) {
+            live.onChange(settings -> {
+                if (settings.port() == 2) {
+                    listener.join();
+                }
+            });
+            write("release slow --instance " + InstanceIdentity.processName(), "port: 2\n");
+            Await.until(() -> live.get().port() == 2
+                    && ok("config history slow --release 2").contains("chosen"));
+            assertThat(ok("config status slow")).contains("and 0 the candidate");
+
+            listener.completeExceptionally(new IllegalStateException());
+            Cli.Result followed = run("config release slow --follow");
+            assertThat(followed.exitCode()).isEqualTo(6);
+            assertThat(followed.err()).contains("was not promoted", "rejected the candidate");
+        }
+        write("put slow", "port: 3\n");
+        assertThat(ok("config history slow --release 2"))
+                .contains("by the registry", InstanceIdentity.processName(), "failed");
+    }
+
+    @Test
+    void apply_releasesAChangeByItsPlan_once() throws Exception {
+        String file = """
+                apiVersion: meshkit.io/v1
+                kind: Mesh
+                config:
+                  - name: planned
+                    meta: {labels: {commit: c%1$d}}
+                    text: {format: yaml, content: "a: %1$d"}
+                    release: {plan: {percentages: [10, 100], wait: 60s}}
+                """;
+        Files.writeString(state.resolve("planned.yaml"), file.formatted(1));
+        ok("apply @planned.yaml");
+        assertThat(ok("apply @planned.yaml")).contains("1 unchanged");
+
+        Files.writeString(state.resolve("planned.yaml"), file.formatted(2));
+        assertThat(run("diff @planned.yaml").out()).contains("planned is released step by step", "a: 2");
+        ok("apply @planned.yaml");
+        ConfigDocument record = operator.config().get("planned");
+        assertThat(List.of(
+                        record.getText().getContent(), record.getCandidateText().getContent()))
+                .containsExactly("a: 1", "a: 2");
+        assertThat(ok("apply @planned.yaml")).contains("1 unchanged");
+
+        ok("config copy planned --from planned --wait 1s --revision "
+                + record.getRelease().getCandidate().getModRevision());
+        assertThat(operator.config().get("planned").getRelease().getPlan().getPercentagesList())
+                .containsExactly(10, 100);
+
+        ok("config abort planned");
+        assertThat(run("apply @planned.yaml").toString()).contains("was aborted", "--override");
+        Files.writeString(state.resolve("planned.yaml"), file.formatted(3));
+        ok("apply @planned.yaml");
+        ok("config promote planned");
+        ok("config release planned --follow");
+        assertThat(ok("apply @planned.yaml")).contains("1 unchanged");
     }
 
     @Test

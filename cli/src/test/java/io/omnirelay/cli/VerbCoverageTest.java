@@ -108,7 +108,8 @@ class VerbCoverageTest {
                         .filter(method -> !method.equals("ReportConfig"))
                         .filter(method -> !method.equals("ListPurgedContent"))
                         // What regions ask each other.
-                        .filter(method -> !method.equals("ListSharedCredentials"))
+                        .filter(method ->
+                                !method.equals("ListSharedCredentials") && !method.equals("ListReleaseReports"))
                         .filter(method ->
                                 !method.equals("ExchangeRegionState") && !method.equals("HashReplicatedRecords"))
                         .collect(Collectors.toCollection(TreeSet::new)));

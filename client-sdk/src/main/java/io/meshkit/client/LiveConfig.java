@@ -39,7 +39,8 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
     /** Reports a version that cannot be used. */
     private final Supervision versions;
 
-    private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
+    /** Each returns what the application's listener has thrown. */
+    private final List<Function<T, Optional<Throwable>>> listeners = new CopyOnWriteArrayList<>();
     /**
      * Completes with true when the document's state is known or the watch has failed, and with false if the watch is
      * closed first.
@@ -146,15 +147,14 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
         return informer.isStale() || informer.outage() != null || problem != null;
     }
 
-    /** Adds a listener that is called, in order, whenever a new value differs from the previous one. It may block. */
+    /** Adds a listener that is called, in order, whenever a new value differs from the previous one. It may block.
+     * A release counts its candidate as applied when the listeners have returned, and as rejected if one throws. */
     public LiveConfig<T> onChange(Consumer<? super T> listener) {
         Objects.requireNonNull(listener, "listener");
         Callback callback = supervision.callback("an onChange listener");
-        listeners.add(value -> {
-            if (!supervision.isClosed()) {
-                callback.invoke(() -> listener.accept(value));
-            }
-        });
+        listeners.add(value -> supervision.isClosed()
+                ? Optional.empty()
+                : Optional.ofNullable(callback.invoke(() -> listener.accept(value))));
         return this;
     }
 
@@ -177,15 +177,15 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
             }
             lastVersion = config;
             ConfigDocument current = ConfigReleases.current(record);
-            apply(config);
+            apply(config, !config.equals(current));
             if (currentValue == null && !config.equals(current)) {
                 // A bad candidate must not keep the application from starting. The second attempt reports it again.
-                apply(current);
-                apply(config);
+                apply(current, false);
+                apply(config, true);
             }
         }
 
-        private void apply(ConfigDocument config) {
+        private void apply(ConfigDocument config, boolean isCandidate) {
             T value;
             try {
                 value = ConfigValues.of(config).bind(type);
@@ -201,14 +201,39 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
                 return;
             }
             BoundValue<T> previous = currentValue;
-            currentValue = new BoundValue<>(value, config.getMeta().getModRevision());
+            BoundValue<T> bound = new BoundValue<>(value, config.getMeta().getModRevision());
+            currentValue = bound;
             problem = null;
             versions.succeeded();
-            reporter.applied(config);
+            List<Function<T, Optional<Throwable>>> toCall =
+                    previous == null || previous.value().equals(value) ? List.of() : List.copyOf(listeners);
+            if (!isCandidate || toCall.isEmpty()) {
+                reporter.applied(config);
+            }
             loaded.complete(true);
-            if (previous != null && !previous.value().equals(value)) {
-                List<Consumer<T>> current = List.copyOf(listeners);
-                listenerExecutor.execute(() -> current.forEach(listener -> listener.accept(value)));
+            if (!toCall.isEmpty()) {
+                listenerExecutor.execute(() -> {
+                    List<Throwable> thrown = toCall.stream()
+                            .flatMap(listener -> listener.apply(value).stream())
+                            .toList();
+                    if (isCandidate) {
+                        confirm(config, bound, thrown);
+                    }
+                });
+            }
+        }
+
+        private void confirm(ConfigDocument candidate, BoundValue<T> bound, List<Throwable> thrown) {
+            // The lock keeps this report from overtaking that of a later version.
+            synchronized (reporter) {
+                if (!thrown.isEmpty()) {
+                    reporter.rejected(
+                            candidate,
+                            "an onChange listener threw "
+                                    + thrown.getFirst().getClass().getName());
+                } else if (revision() == bound.revision()) {
+                    reporter.applied(candidate);
+                }
             }
         }
 

@@ -2,11 +2,14 @@ package io.meshkit.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.api.ConfigReportLimits;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.config.ReportSender;
 import io.meshkit.client.internal.supervision.Supervisor;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigReport;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.ReportConfigRequest;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** When reports are sent. The test runs the timers and answers the calls itself. */
@@ -147,5 +151,57 @@ class ReportSenderTest {
         assertThat(fire()).isLessThan(10_000);
         accept();
         assertThat(reporter.taskStatus().state()).isEqualTo(TaskStatus.State.RUNNING);
+    }
+
+    @Test
+    void lostRemoval_isRepeated() {
+        reporter.applied(document("a", 1));
+        fire();
+        accept();
+
+        reporter.close();
+        fire();
+        fail(ErrorCode.NO_QUORUM);
+        fire();
+        accept();
+
+        fire();
+        assertThat(requests).hasSize(3);
+        assertThat(lastSent()).containsExactly(0L);
+    }
+
+    @Test
+    void shortestIntervalOfAllBatches_isObeyed() {
+        IntStream.rangeClosed(0, ConfigReportLimits.REPORTS_MAX).forEach(i -> reporter.applied(document("d" + i, 1)));
+        fire();
+        answer.complete(ReportConfigResponse.newBuilder()
+                .setInterval(RegistryException.millis(5_000))
+                .build());
+        accept();
+
+        assertThat(fire()).isLessThanOrEqualTo(5_000);
+    }
+
+    @Test
+    void newRelease_isAcknowledgedAtOnce_withTheHealthFromBeforeIt() {
+        reporter.peer("web-1").healthCheck(() -> false).applied(document("a", 1));
+        fire();
+        accept();
+
+        var unused = reporter.select(document("a", 5).toBuilder()
+                .setRelease(ConfigRelease.newBuilder()
+                        .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING)
+                        .setCandidate(RecordMeta.newBuilder().setModRevision(5)))
+                .build());
+
+        assertThat(fire()).isLessThan(1_000);
+        ConfigReport report = requests.getLast().getReports(0);
+        reporter.close();
+        assertThat(List.<Object>of(
+                        report.getReleaseRevision(),
+                        report.getPeerId(),
+                        report.getUnhealthy(),
+                        report.getUnhealthyBefore()))
+                .containsExactly(5L, "web-1", true, true);
     }
 }

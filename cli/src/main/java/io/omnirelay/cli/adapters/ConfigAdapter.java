@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigDocumentOrBuilder;
 import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.DeleteConfigRequest;
@@ -14,6 +15,7 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.ReleaseConfigRequest;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Imports config documents (named text files or JSON objects) for {@code mesh import} and {@code mesh apply}, and
@@ -31,15 +33,28 @@ public final class ConfigAdapter extends RecordAdapter {
                 DeleteConfigRequest.getDefaultInstance());
     }
 
-    /** Of a running release, a file has the plan and the candidate. */
+    /** Of a running release, a file has the plan and the candidate. A plan without a candidate is for the file's own changes. */
     @Override
     public Message withoutServerFields(Message message) {
         ConfigDocument.Builder config = ((ConfigDocument) super.withoutServerFields(message)).toBuilder();
         ConfigRelease release = config.getRelease();
-        return (config.hasCandidateText() || config.hasCandidateDocument()
+        return (hasCandidate(config) || isForRelease(config)
                         ? config.setRelease(ConfigRelease.newBuilder().setPlan(release.getPlan()))
                         : config.clearRelease())
                 .build();
+    }
+
+    private static boolean hasCandidate(ConfigDocumentOrBuilder config) {
+        return config.hasCandidateText() || config.hasCandidateDocument();
+    }
+
+    /** Returns true if the document's content is to be released by its plan, instead of being written for all instances. */
+    private static boolean isForRelease(ConfigDocumentOrBuilder config) {
+        return config.getRelease().hasPlan() && !config.getRelease().hasCurrent() && !hasCandidate(config);
+    }
+
+    private static boolean hasSameContent(ConfigDocumentOrBuilder one, ConfigDocument other) {
+        return one.getText().equals(other.getText()) && one.getDocument().equals(other.getDocument());
     }
 
     @Override
@@ -48,21 +63,34 @@ public final class ConfigAdapter extends RecordAdapter {
         // No request can write a document's annotations, so they must not count as a change.
         RecordMeta meta = meta(record).toBuilder().clearAnnotations().build();
         ConfigDocument.Builder config = ((ConfigDocument) withMeta(record, meta)).toBuilder();
-        // A file never starts or ends the release of a document that exists.
-        ConfigDocument stored = (ConfigDocument) existing;
-        if (!stored.getName().isEmpty()) {
-            config.clearRelease()
-                    .clearCandidateDocument()
-                    .clearCandidateText()
-                    .mergeFrom(stored.toBuilder()
-                            .clearMeta()
-                            .clearDocument()
-                            .clearText()
-                            .build());
+        if (config.hasText()) {
+            config.setText(ConfigKind.withDefaultFormat(config.getText()));
+        } else {
+            config.setDocument(config.getDocument());
         }
-        return config.hasText()
-                ? config.setText(ConfigKind.withDefaultFormat(config.getText())).build()
-                : config.setDocument(config.getDocument()).build();
+        ConfigDocument stored = (ConfigDocument) existing;
+        if (stored.getName().isEmpty()) {
+            return config.build();
+        }
+        if (isForRelease(config) && !hasSameContent(config, stored)) {
+            if (!hasCandidate(stored) || !hasSameContent(config, ConfigReleases.candidate(stored))) {
+                return config.build();
+            }
+            // This content is being released already.
+            config.clearText()
+                    .clearDocument()
+                    .mergeFrom(stored.toBuilder().clearMeta().build());
+        }
+        // A file never changes or ends a release.
+        return config.clearRelease()
+                .clearCandidateDocument()
+                .clearCandidateText()
+                .mergeFrom(stored.toBuilder()
+                        .clearMeta()
+                        .clearDocument()
+                        .clearText()
+                        .build())
+                .build();
     }
 
     @Override
@@ -74,7 +102,7 @@ public final class ConfigAdapter extends RecordAdapter {
     @Override
     public List<Message> stateChangesAfterCreation(Message record) {
         ConfigDocument config = (ConfigDocument) record;
-        return config.hasRelease()
+        return hasCandidate(config)
                 ? List.of(releaseRequest(
                         ConfigReleases.candidate(config), config.getRelease().getPlan()))
                 : List.of();
@@ -90,8 +118,29 @@ public final class ConfigAdapter extends RecordAdapter {
     }
 
     @Override
-    public Message updateRequest(Message desired, Message existing) {
-        return writeRequest((ConfigDocument) desired, (ConfigDocument) existing);
+    public @Nullable Message updateRequest(Message desired, Message existing) {
+        ConfigDocument config = (ConfigDocument) desired;
+        ConfigDocument stored = (ConfigDocument) existing;
+        if (!isForRelease(config)) {
+            return writeRequest(config, stored);
+        }
+        // A release has no labels, so these are written first.
+        return config.getMeta().equals(stored.getMeta())
+                ? null
+                : writeRequest(stored.toBuilder().setMeta(config.getMeta()).build(), stored);
+    }
+
+    @Override
+    public List<Message> earlyStateChanges(Message desired, Message existing) {
+        ConfigDocument config = (ConfigDocument) desired;
+        return isForRelease(config)
+                ? List.of(releaseRequest(config, config.getRelease().getPlan()))
+                : List.of();
+    }
+
+    @Override
+    public String noteOnUpdate(Message desired) {
+        return isForRelease((ConfigDocument) desired) ? "is released step by step, by its plan" : "";
     }
 
     /** Returns a request that writes the document's content, without its labels. */

@@ -31,7 +31,6 @@ public final class FieldOwners {
     private static final Map<String, Row> TABLE = Map.ofEntries(
             row("Cluster.state", OPERATOR, OPERATOR),
             row("Cluster.ready", OPERATOR, OPERATOR),
-            row("ConfigDocument.release", OPERATOR, OPERATOR),
             row("ConfigDocument.candidate_document", OPERATOR, OPERATOR),
             row("ConfigDocument.candidate_text", OPERATOR, OPERATOR),
             row("Peer.admin_state", OPERATOR, OPERATOR),

@@ -207,6 +207,11 @@ public class RecordAdapter {
         return createRequest(desired);
     }
 
+    /** Returns words that follow the record's name in a diff, if the update does not take effect at once. */
+    public String noteOnUpdate(Message desired) {
+        return "";
+    }
+
     /** Returns the state changes to send at once, because later records of the file may depend on them. */
     public List<Message> earlyStateChanges(Message desired, Message existing) {
         return List.of();

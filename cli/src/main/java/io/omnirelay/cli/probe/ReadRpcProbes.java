@@ -43,7 +43,8 @@ final class ReadRpcProbes {
     private static final String EXPENSIVE_RPCS = "HashReplicatedRecords,VerifyReplication";
 
     /** The RPCs that other regions may call, but not every reader. */
-    private static final Set<String> REGION_RPCS = Set.of("ListSharedCredentials", "ListPurgedContent");
+    private static final Set<String> REGION_RPCS =
+            Set.of("ListSharedCredentials", "ListPurgedContent", "ListReleaseReports");
 
     private static final String NONEXISTENT_NAME = "meshkit-probe-absent";
     private static final List<String> NAME_FIELDS =

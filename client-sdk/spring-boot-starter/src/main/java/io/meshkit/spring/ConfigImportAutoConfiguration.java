@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -85,8 +88,15 @@ class ConfigImportAutoConfiguration {
         }
         InstanceIdentity instance = PeerDescription.instanceIdentity(Binder.get(context.getEnvironment()));
         context.getBeanProvider(MeshKitClient.class)
-                .ifAvailable(client -> reporter = client.config().reporter(instance.name(), instance.labels()));
-        documents.forEach(this::onDocumentApplied);
+                .ifAvailable(client -> reporter = client.config()
+                        .reporter(instance.name(), instance.labels())
+                        .healthCheck(this::isHealthy));
+        context.getBeanProvider(MeshKitRegistration.class)
+                .ifUnique(registration -> registration
+                        .peer()
+                        .ifPresent(peer -> Optional.ofNullable(reporter)
+                                .ifPresent(activeReporter -> activeReporter.peer(peer.getId()))));
+        documents.forEach(imported -> onDocumentApplied(imported, false));
         if (ClassUtils.isPresent(SPRING_CLOUD, context.getClassLoader())) {
             enableRefresh(new ConfigRefresher(context, event.getSpringApplication()));
         } else if (settings.refresh()) {
@@ -96,7 +106,10 @@ class ConfigImportAutoConfiguration {
     }
 
     private void enableRefresh(ConfigRefresher refresher) {
-        ConfigUpdates updates = new ConfigUpdates(refresher, this::onDocumentApplied, this::onDocumentRejected);
+        ConfigUpdates updates = new ConfigUpdates(
+                refresher,
+                imported -> onDocumentApplied(imported, refresher.needsRestart(imported)),
+                this::onDocumentRejected);
         // Supplies the documents when the application itself triggers a refresh, for example through /actuator/refresh.
         RefreshVersions manualRefreshVersions = registryReader -> {
             if (settings.refresh()) {
@@ -124,12 +137,29 @@ class ConfigImportAutoConfiguration {
         }
     }
 
-    private void onDocumentApplied(ImportedDocument imported) {
+    /** Says whether the application is ready and live, and with the actuator, whether its health is up. */
+    private boolean isHealthy() {
+        ApplicationAvailability availability =
+                context.getBeanProvider(ApplicationAvailability.class).getIfUnique();
+        return (availability == null
+                        || (availability.getState(ReadinessState.class, ReadinessState.ACCEPTING_TRAFFIC)
+                                        == ReadinessState.ACCEPTING_TRAFFIC
+                                && availability.getState(LivenessState.class, LivenessState.CORRECT)
+                                        == LivenessState.CORRECT))
+                && context.getBeanProvider(ActuatorStatus.class).stream().allMatch(ActuatorStatus::isUp);
+    }
+
+    private void onDocumentApplied(ImportedDocument imported, boolean needsRestart) {
         Path directory = settings.cacheDirectory();
         if (directory != null) {
             new ConfigCache(directory).write(imported);
         }
-        Optional.ofNullable(reporter).ifPresent(activeReporter -> activeReporter.applied(imported.document()));
+        ConfigReporter activeReporter = reporter;
+        if (activeReporter != null && needsRestart) {
+            activeReporter.needsRestart(imported.document());
+        } else if (activeReporter != null) {
+            activeReporter.applied(imported.document());
+        }
         // The new version may import another document.
         watchNewDocuments();
     }

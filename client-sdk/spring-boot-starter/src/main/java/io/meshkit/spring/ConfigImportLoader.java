@@ -1,5 +1,6 @@
 package io.meshkit.spring;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
@@ -101,11 +102,19 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
         try (MeshKitClient client = ClientFactory.create(resource.clientProperties, Stream.of())) {
             return resource.documents.stream()
                     .flatMap(name -> read(client, resource, name).stream())
-                    .map(document -> ImportedDocument.fromRegistry(document, resource.isRequired(document.getName())))
+                    .map(record -> select(resource, record))
                     .toList();
         } catch (RegistryException unreachable) {
             return loadFromCacheOrSkip(resource, unreachable);
         }
+    }
+
+    private static ImportedDocument select(ConfigImport resource, ConfigDocument record) {
+        ConfigDocument version = resource.selector.apply(record);
+        boolean isRequired = resource.isRequired(record.getName());
+        return version.equals(ConfigReleases.current(record))
+                ? ImportedDocument.fromRegistry(version, isRequired)
+                : ImportedDocument.candidate(version, isRequired, resource.clientProperties);
     }
 
     /**
@@ -115,7 +124,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
      */
     private Optional<ConfigDocument> read(MeshKitClient client, ConfigImport resource, String name) {
         try {
-            return Optional.of(resource.selector.apply(client.config().get(name)));
+            return Optional.of(client.config().get(name));
         } catch (RegistryException e) {
             if (e.code().retryable()) {
                 throw e;

@@ -1,8 +1,11 @@
 package io.meshkit.spring;
 
 import io.meshkit.spring.internal.config.CandidateEnvironment;
+import io.meshkit.spring.internal.config.RefreshState;
 import io.meshkit.spring.internal.config.Rejection;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,10 @@ import org.springframework.util.ClassUtils;
 final class ConfigRefresher {
     private final ConfigurableApplicationContext context;
     private final SpringApplication application;
+    private final RefreshState state;
+
+    /** The keys that the changes of each document have touched. */
+    private final Map<String, Set<String>> changedKeys = new HashMap<>();
 
     /** Kept from the start, because a context without a loader of its own returns that of the current thread. */
     private final @Nullable ClassLoader classLoader;
@@ -31,6 +38,7 @@ final class ConfigRefresher {
     ConfigRefresher(ConfigurableApplicationContext context, SpringApplication application) {
         this.context = context;
         this.application = application;
+        this.state = new RefreshState(context);
         this.classLoader = context.getClassLoader();
     }
 
@@ -54,12 +62,21 @@ final class ConfigRefresher {
         // The current thread's class loader may not see the application's classes and resources.
         ClassLoader originalClassLoader = ClassUtils.overrideThreadContextClassLoader(classLoader);
         try {
-            return stage(newVersions).apply();
+            Set<String> keys = stage(newVersions).apply(state);
+            newVersions.forEach(imported -> changedKeys
+                    .computeIfAbsent(imported.getName(), _ -> new HashSet<>())
+                    .addAll(keys));
+            return keys;
         } catch (RuntimeException e) {
             throw Rejection.of(e);
         } finally {
             ClassUtils.overrideThreadContextClassLoader(originalClassLoader);
         }
+    }
+
+    /** Returns true if a change of the document is not in effect in every bean. */
+    boolean needsRestart(ImportedDocument imported) {
+        return state.needsRestart(changedKeys.getOrDefault(imported.getName(), Set.of()));
     }
 
     private CandidateEnvironment stage(Collection<ImportedDocument> newVersions) {

@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
@@ -39,6 +41,7 @@ final class ImportedDocument {
     private final ConfigDocument document;
     private final boolean required;
     private final boolean fromRegistry;
+    private final @Nullable MeshKitProperties candidateSource;
 
     /**
      * Creates a version of a document.
@@ -46,19 +49,29 @@ final class ImportedDocument {
      * @param required false if the import is optional
      * @param fromRegistry false if the registry was unreachable
      */
-    private ImportedDocument(ConfigDocument document, boolean required, boolean fromRegistry) {
+    private ImportedDocument(
+            ConfigDocument document,
+            boolean required,
+            boolean fromRegistry,
+            @Nullable MeshKitProperties candidateSource) {
         this.document = document;
         this.required = required;
         this.fromRegistry = fromRegistry;
+        this.candidateSource = candidateSource;
     }
 
     static ImportedDocument fromRegistry(ConfigDocument document, boolean required) {
-        return new ImportedDocument(document, required, true);
+        return new ImportedDocument(document, required, true, null);
+    }
+
+    /** Returns the candidate of a release with which the application starts, from the registry with these settings. */
+    static ImportedDocument candidate(ConfigDocument document, boolean required, MeshKitProperties source) {
+        return new ImportedDocument(document, required, true, source);
     }
 
     /** Returns a cached or absent document, for use while the registry is unreachable. */
     static ImportedDocument offline(ConfigDocument document, boolean required) {
-        return new ImportedDocument(document, required, false);
+        return new ImportedDocument(document, required, false, null);
     }
 
     static ConfigDocument absent(String name) {
@@ -114,6 +127,11 @@ final class ImportedDocument {
 
     boolean isRequired() {
         return required;
+    }
+
+    /** Returns the settings of the registry if this was imported as a {@link #candidate}. */
+    Optional<MeshKitProperties> candidateSource() {
+        return Optional.ofNullable(candidateSource);
     }
 
     boolean isFromRegistry() {

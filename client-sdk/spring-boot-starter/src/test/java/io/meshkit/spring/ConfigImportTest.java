@@ -12,6 +12,7 @@ import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigText;
+import io.meshkit.v1.RecordMeta;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -270,5 +271,27 @@ class ConfigImportTest {
 
         node.documents.put("orders", yaml("a: x\nb: ${a}${a}\nloop: ${loop}\norders.name: ${b}-${c:${a}}"));
         assertThat(settings(IMPORT)).isEqualTo("xx-x 0");
+    }
+
+    @Test
+    void candidateThatFailsTheStart_isRejected() {
+        node.documents.put(
+                "orders",
+                yaml("orders.retries: 1").toBuilder()
+                        .setCandidateText(yaml("orders.retries: secret").getText())
+                        .setRelease(ConfigRelease.newBuilder()
+                                .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING)
+                                .setCandidate(RecordMeta.newBuilder().setModRevision(7))
+                                .setPlan(ConfigReleasePlan.newBuilder().addInstances("chosen")))
+                        .build());
+
+        assertThatThrownBy(() -> run(IMPORT, "--meshkit.config.refresh=true", "--meshkit.registration.id=chosen"))
+                .hasStackTraceContaining("orders.retries");
+
+        assertThat(node.reports).singleElement().satisfies(report -> {
+            assertThat(report.getInstance()).isEqualTo("chosen");
+            assertThat(report.getRejected().getRevision()).isEqualTo(7);
+            assertThat(report.getReason()).contains("failed to start").doesNotContain("secret");
+        });
     }
 }

@@ -3,9 +3,6 @@ package io.meshkit.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
@@ -17,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Value;
@@ -102,6 +102,39 @@ class ConfigRefresherTest {
         }
     }
 
+    static class Overflow {
+        private int size;
+
+        public int getSize() {
+            return size;
+        }
+
+        public void setSize(int size) {
+            this.size = size;
+        }
+    }
+
+    static class Cache {
+        private int size;
+        private @Nullable Overflow overflow;
+
+        public int getSize() {
+            return size;
+        }
+
+        public void setSize(int size) {
+            this.size = size;
+        }
+
+        public @Nullable Overflow getOverflow() {
+            return overflow;
+        }
+
+        public void setOverflow(@Nullable Overflow overflow) {
+            this.overflow = overflow;
+        }
+    }
+
     @ConfigurationProperties("pool")
     record Pool(int size) {}
 
@@ -132,6 +165,17 @@ class ConfigRefresherTest {
     })
     static class Shop {
         int changes;
+
+        @Value("${banner:none}")
+        String banner = "";
+
+        @Bean
+        @ConfigurationProperties("cache")
+        Cache cache() {
+            Cache cache = new Cache();
+            cache.setSize(64);
+            return cache;
+        }
 
         @Bean
         @RefreshScope
@@ -169,9 +213,11 @@ class ConfigRefresherTest {
                                 "--meshkit.config.refresh=false"),
                         Stream.of(arguments))
                 .toArray(String[]::new));
+        ConfigRefresher refresher = new ConfigRefresher(context, application);
         updates = new ConfigUpdates(
-                new ConfigRefresher(context, application),
-                applied -> outcomes.add("applied " + applied.document().getName()),
+                refresher,
+                applied -> outcomes.add((refresher.needsRestart(applied) ? "restart for " : "applied ")
+                        + applied.document().getName()),
                 (rejected, reason) -> outcomes.add(reason));
     }
 
@@ -233,25 +279,53 @@ class ConfigRefresherTest {
                 .isEqualTo("applied shop");
     }
 
-    @Test
-    void changeThatARecordDoesNotSee_isLogged() {
+    @ParameterizedTest
+    @ValueSource(strings = {"pool.size: 7", "banner: sale"})
+    void changeThatABeanDoesNotSee_needsARestart_untilItIsUndone(String line) {
         run(GOOD);
-        Logger logger = (Logger) LoggerFactory.getLogger("io.meshkit.spring.internal.config.ConstructorBoundBeans");
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        try {
-            assertThat(offer("shop", "{shop: {name: second, page-size: 20}, pool.size: 7}"))
-                    .isEqualTo("applied shop");
-        } finally {
-            logger.detachAppender(log);
-        }
-        assertThat(context.getBean(Pool.class).size()).isZero();
-        assertThat(log.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .singleElement()
-                .asString()
-                .contains("Pool", "[pool.size] needs a restart");
+
+        assertThat(offer("shop", GOOD + "\n" + line)).isEqualTo("restart for shop");
+        assertThat(offer("shop", GOOD + "\n" + line + "\nshop.discount: 1")).isEqualTo("restart for shop");
+        assertThat(offer("shared", "other: 1")).isEqualTo("applied shared");
+        assertThat(offer("shop", GOOD)).isEqualTo("applied shop");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removedKeys_leaveTheBeans_evenIfTheApplicationHasStartedWithThem(boolean startsWithThem) {
+        String current = "shop: {name: first, page-size: 20, flags: {old: true}}";
+        String candidate =
+                "shop: {name: first, page-size: 20, discount: 5, hosts: [a, b], flags: {old: true, new: true, '[a.B]': true}}"
+                        + "\nlogging.level.shop.removed: trace";
+        run(startsWithThem ? candidate : current);
+        offer("shop", candidate);
+        assertThat(beans()).isEqualTo("first 5 {a.B=true, new=true, old=true} [a, b] 20");
+
+        assertThat(offer("shop", current)).isEqualTo("applied shop");
+        assertThat(beans()).isEqualTo("first 0 {old=true} [] 20");
+        assertThat(LoggerFactory.getLogger("shop.removed").isTraceEnabled()).isFalse();
+    }
+
+    @Test
+    void beanFromAFactoryMethod_getsItsOwnValuesBack() {
+        run(GOOD);
+        Cache cache = context.getBean(Cache.class);
+        // With any refresh, Spring Cloud 2026 itself replaces what the factory method has set by the class's defaults.
+        offer("shop", GOOD + "\nother: 1");
+        int withoutKey = cache.getSize();
+        offer("shop", GOOD + "\ncache: {size: 1, overflow.size: 2}");
+        assertThat(cache.getOverflow()).isNotNull();
+
+        assertThat(offer("shop", GOOD)).isEqualTo("applied shop");
+        assertThat(cache.getSize()).isEqualTo(withoutKey);
+        assertThat(cache.getOverflow()).isNull();
+    }
+
+    @Test
+    void keyWithWhichABeanFromAFactoryMethodHasStarted_isRemovedOnlyByARestart() {
+        run(GOOD + "\ncache.size: 1");
+
+        assertThat(offer("shop", GOOD)).isEqualTo("restart for shop");
     }
 
     @Test

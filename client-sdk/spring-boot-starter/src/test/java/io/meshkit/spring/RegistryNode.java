@@ -9,6 +9,7 @@ import io.meshkit.v1.AccessServiceGrpc.AccessServiceImplBase;
 import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.CanIResponse;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigReport;
 import io.meshkit.v1.ConfigServiceGrpc.ConfigServiceImplBase;
 import io.meshkit.v1.DiscoveryServiceGrpc.DiscoveryServiceImplBase;
 import io.meshkit.v1.GetConfigRequest;
@@ -30,6 +31,8 @@ import io.meshkit.v1.PeerServiceGrpc.PeerServiceImplBase;
 import io.meshkit.v1.QuorumServiceGrpc.QuorumServiceImplBase;
 import io.meshkit.v1.ReadInfo;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.ReportConfigRequest;
+import io.meshkit.v1.ReportConfigResponse;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.Service;
@@ -64,6 +67,7 @@ final class RegistryNode implements AutoCloseable {
     final List<String> reasons = new CopyOnWriteArrayList<>();
 
     final List<Peer> registered = new CopyOnWriteArrayList<>();
+    final List<ConfigReport> reports = new CopyOnWriteArrayList<>();
     final Map<String, ConfigDocument> documents = new ConcurrentHashMap<>();
     final Map<String, List<ServiceEndpoint>> services = new ConcurrentHashMap<>();
     /** What WhoAmI says about the caller's credential. */
@@ -221,6 +225,12 @@ final class RegistryNode implements AutoCloseable {
     }
 
     private final class Documents extends ConfigServiceImplBase {
+        @Override
+        public void reportConfig(ReportConfigRequest request, StreamObserver<ReportConfigResponse> observer) {
+            reports.addAll(request.getReportsList());
+            answer(observer, ReportConfigResponse::getDefaultInstance);
+        }
+
         @Override
         public void getConfig(GetConfigRequest request, StreamObserver<GetConfigResponse> observer) {
             answer(

@@ -48,7 +48,7 @@ final class CapacityFeature {
                         view -> featureContext
                                 .nodeServices
                                 .reports()
-                                .nextReleaseStep(view)
+                                .nextReleaseStep(view, featureContext.clientState.regions()::readReleaseReports)
                                 .orElseGet(() ->
                                         PurgeSteps.nextRequest(view, config.get(RaftSettings.LOG_SEGMENT_BYTES_MAX))),
                         node.liveNumber(JournalSettings.CHECK_INTERVAL_MS),

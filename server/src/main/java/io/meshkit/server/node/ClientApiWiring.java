@@ -199,7 +199,8 @@ public final class ClientApiWiring {
                 context.nodeServices.retry(),
                 context.reads,
                 context.clientState.access(),
-                context.clientState.denials());
+                context.clientState.denials(),
+                context.clientState.regions());
         reports.addTo(context.rpcs);
     }
 }

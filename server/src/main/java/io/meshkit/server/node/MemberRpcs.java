@@ -70,6 +70,7 @@ public final class MemberRpcs {
 
         rpcs.on(ReportNodeServiceGrpc.getStoreReportsMethod(), node.reports()::store);
         rpcs.on(ReportNodeServiceGrpc.getReadReportsMethod(), node.reports()::read);
+        rpcs.on(ReportNodeServiceGrpc.getReadReleaseReportsMethod(), node.reports()::readRelease);
         rpcs.on(ClockNodeServiceGrpc.getReadMethod(), _ -> node.clocks().localReading());
         rpcs.on(ClockNodeServiceGrpc.getSetMethod(), request -> node.clocks().set(request.getTimeMs()));
         rpcs.on(HashNodeServiceGrpc.getHashAtMethod(), request -> hashes.hashAt(request.getLogIndex()));

@@ -113,7 +113,7 @@ class ContractTest {
         new ClockRepair(null, null, null, null).addTo(all);
         new AuthorityRpcHandlers(null, null, null, null).addTo(all);
         new ServiceStatuses("n", null, null, null, null).addTo(all);
-        new ReportHandlers(null, null, null, null, null, null, null).addTo(all);
+        new ReportHandlers(null, null, null, null, null, null, null, null).addTo(all);
         return all;
     }
 

@@ -27,6 +27,8 @@ class VerbTableTest {
             "a workload certificate",
             "ListSharedCredentials",
             "the nodes of other regions",
+            "ListReleaseReports",
+            "the nodes of other regions",
             "ListPurgedContent",
             "mesh.admin, and the nodes of other regions");
 

@@ -25,7 +25,11 @@ final class ImportChanges {
     /** Returns a line such as {@code + peer p-1}, followed by the fields that the record gets. */
     static String toText(ImportResult result) {
         StringBuilder text = new StringBuilder(MARKS.getOrDefault(result.outcome(), ""));
-        text.append(result.noun()).append(' ').append(result.name()).append('\n');
+        text.append(result.noun())
+                .append(' ')
+                .append(result.name())
+                .append(result.note().isEmpty() ? "" : " " + result.note())
+                .append('\n');
         result.differences().get().forEach(difference -> text.append(difference.toText()));
         return text.toString();
     }
@@ -46,6 +50,7 @@ final class ImportChanges {
         return JsonWriter.singleLine(Mapping.of("kind", result.noun())
                 .with("name", result.name())
                 .with("change", result.outcome().jsonKey())
+                .withUnlessEmpty("note", result.note())
                 .with(
                         "fields",
                         result.differences().get().stream()

@@ -12,6 +12,7 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.GetConfigResponse;
 import io.meshkit.v1.GetConfigStatusRequest;
+import io.meshkit.v1.GetConfigVersionRequest;
 import io.meshkit.v1.GetConfigVersionResponse;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PromoteConfigRequest;
@@ -132,7 +133,24 @@ public final class ConfigCommand {
     }
 
     @Command(description = "Lists the last 20 versions of a document, newest first.")
-    int history(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name) {
+    int history(
+            @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Option(
+                            names = "--release",
+                            paramLabel = "N",
+                            description =
+                                    "Show the release of the version with this number: its instances, and who or what ended it.")
+                    @Nullable
+                    Long released) {
+        if (released != null) {
+            return mesh.view(
+                    ConfigServiceGrpc.getGetConfigVersionMethod(),
+                    GetConfigVersionRequest.newBuilder()
+                            .setName(name)
+                            .setVersion(released)
+                            .build(),
+                    response -> ReleaseView.print(name, response.getVersion(), mesh.streams()));
+        }
         return mesh.view(
                 ConfigServiceGrpc.getListConfigHistoryMethod(),
                 Documents.historyRequest(name),

@@ -74,7 +74,7 @@ public final class CopyCommand implements Callable<Integer> {
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
             if (plan.isGiven()) {
-                documents.release(content, plan.plan(), purged, flags);
+                documents.release(content, plan.planFor(documents.findExisting(name)), purged, flags);
             } else {
                 documents.write(
                         ConfigAdapter.putRequest(content).setAllowPurged(purged.isAllowed),

@@ -107,8 +107,8 @@ record Documents(MeshCommand mesh, Session session) {
         return response;
     }
 
-    /** Starts to release the content gradually, and prints the result. */
-    void release(ConfigDocument content, ConfigReleasePlan plan, PurgedFlag purged, MutationFlags flags) {
+    /** Starts to release the content gradually, and prints the result. Returns the document's record. */
+    ConfigDocument release(ConfigDocument content, ConfigReleasePlan plan, PurgedFlag purged, MutationFlags flags) {
         var method = ConfigServiceGrpc.getReleaseConfigMethod();
         ConfigMutationResponse response = session.call(
                 method,
@@ -122,10 +122,12 @@ record Documents(MeshCommand mesh, Session session) {
             printPreview(record, ConfigReleases.candidate(record), flags.options());
             if (!flags.changesNothing()) {
                 mesh.streams()
-                        .note("the registry carries out the release; follow it with: omnirelay mesh config status "
-                                + record.getName());
+                        .note(
+                                "the registry carries out the release; to see where it stands, run: omnirelay mesh config status "
+                                        + record.getName());
             }
         }
+        return record;
     }
 
     /** Prints the result of a command that changes a release. */

@@ -1,6 +1,8 @@
 package io.omnirelay.cli.mesh.config;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.omnirelay.cli.input.OptionValues;
 import java.util.ArrayList;
@@ -42,23 +44,34 @@ final class PlanFlags {
     @Nullable
     String wait;
 
+    @Option(
+            names = "--progress-deadline",
+            paramLabel = "TIME",
+            description =
+                    "Abort if a step makes no progress for this time after its wait; 0 waits for you. Default: 10m.")
+    @Nullable
+    String progressDeadline;
+
     boolean isGiven() {
-        return namesTargets() || wait != null;
+        return namesTargets() || wait != null || progressDeadline != null;
     }
 
     private boolean namesTargets() {
         return !percentages.isEmpty() || !instances.isEmpty() || !labels.isEmpty();
     }
 
-    /** Returns the plan of a new release. */
-    ConfigReleasePlan plan() {
-        return applyTo(ConfigReleasePlan.newBuilder()
-                .addAllPercentages(namesTargets() ? List.of() : DEFAULT_STEPS)
-                .build());
+    /** Returns the plan for this document. If its release is running, the options only change that plan. */
+    ConfigReleasePlan planFor(@Nullable ConfigDocument record) {
+        return applyTo(
+                record != null && ConfigReleases.isRunning(record.getRelease())
+                        ? record.getRelease().getPlan()
+                        : ConfigReleasePlan.newBuilder()
+                                .addAllPercentages(namesTargets() ? List.of() : DEFAULT_STEPS)
+                                .build());
     }
 
     /** Returns the plan with these options. Names are added to it, and the other options replace their parts. */
-    ConfigReleasePlan applyTo(ConfigReleasePlan earlier) {
+    private ConfigReleasePlan applyTo(ConfigReleasePlan earlier) {
         ConfigReleasePlan.Builder plan = earlier.toBuilder();
         instances.stream()
                 .distinct()
@@ -73,6 +86,11 @@ final class PlanFlags {
         if (wait != null) {
             plan.setWait(RegistryException.millis(
                     OptionValues.durationOrZero("--wait", wait).toMillis()));
+        }
+        if (progressDeadline != null) {
+            plan.setProgressDeadline(
+                    RegistryException.millis(OptionValues.durationOrZero("--progress-deadline", progressDeadline)
+                            .toMillis()));
         }
         return plan.build();
     }

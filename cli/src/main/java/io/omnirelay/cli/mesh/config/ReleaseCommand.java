@@ -1,6 +1,7 @@
 package io.omnirelay.cli.mesh.config;
 
 import io.meshkit.api.ConfigReleases;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
@@ -21,7 +22,8 @@ import picocli.CommandLine.ParentCommand;
         footer = {
             "",
             "The default steps are 5, 25 and 100 %% of the instances. The registry carries them out, so the",
-            "command returns at once. It aborts the release if an instance rejects the candidate or goes down.",
+            "command returns at once, unless you add --follow. The release is aborted if an instance rejects",
+            "the candidate, crashes or becomes unhealthy.",
             "Without --file, the options change the plan of the running release."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
@@ -39,6 +41,12 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Nullable
     String file;
 
+    @Option(
+            names = "--follow",
+            description =
+                    "Show the progress until the release ends, and exit with 0 only if it is promoted. Alone, it follows the latest release.")
+    boolean follows;
+
     @Mixin
     PlanFlags plan;
 
@@ -49,7 +57,10 @@ public final class ReleaseCommand implements Callable<Integer> {
     MutationFlags flags;
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
+        if (follows && flags.changesNothing()) {
+            throw OptionValues.conflict("--follow", "--dry-run or --request-approval");
+        }
         LocalFile local = file == null ? null : LocalFile.read(file, null, config.mesh.streams());
         try (Session session = config.mesh.session()) {
             Documents documents = new Documents(config.mesh, session);
@@ -60,11 +71,21 @@ public final class ReleaseCommand implements Callable<Integer> {
             // Without this, the candidate of a release that was aborted a moment ago would be released again.
             flags.requireUnchanged(record.getMeta());
             if (local != null || (isRunning && plan.isGiven())) {
-                documents.release(
+                record = documents.release(
                         local == null ? ConfigReleases.candidate(record) : local.parse(name, record),
-                        isRunning ? plan.applyTo(record.getRelease().getPlan()) : plan.plan(),
+                        plan.planFor(record),
                         purged,
                         flags);
+                // Without a running release, the content is the current one already.
+                if (follows && ConfigReleases.isRunning(record.getRelease())) {
+                    new ReleaseFollower(documents, record).awaitPromotion();
+                }
+            } else if (follows && !plan.isGiven() && record.hasRelease()) {
+                new ReleaseFollower(documents, record).awaitPromotion();
+            } else if (follows && !plan.isGiven()) {
+                throw RegistryException.precondition(
+                        "config " + name + " has had no release since it was last written",
+                        "To start one, add --file.");
             } else {
                 throw OptionValues.missing(
                         "--file", "the new version, or options that change the plan of a running release");

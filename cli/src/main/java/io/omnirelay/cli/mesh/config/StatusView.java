@@ -37,7 +37,9 @@ final class StatusView {
         if (streams.headers() && streams.rows() != Streams.Rows.NAMES) {
             streams.out().println(summary(status));
             if (status.hasRelease()) {
-                streams.out().println((describe(status.getRelease()) + " " + status.getReleaseProgress()).strip());
+                streams.out()
+                        .println((describe(status.getRelease()) + " " + Visible.escapeLine(status.getReleaseProgress()))
+                                .strip());
             }
         }
         if (status.getInstancesCount() > 0) {
@@ -90,7 +92,10 @@ final class StatusView {
         List<Integer> steps = ConfigReleases.steps(release.getPlan());
         return version + " is being released, at step " + (steps.indexOf(release.getPercentage()) + 1) + " of "
                 + steps.size()
-                + (release.getPercentage() == 0 ? " (chosen instances)." : " (" + release.getPercentage() + " %).");
+                + (release.getPercentage() == 0 ? " (chosen instances)" : " (" + release.getPercentage() + " %)")
+                + (release.getReached() == 0
+                        ? "."
+                        : ", to " + release.getReached() + (release.getReached() == 1 ? " instance." : " instances."));
     }
 
     private static String reason(ConfigInstance instance) {

@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.config;
 
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.ConfigReporter;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.ConfigDocument;
 import io.omnirelay.agent.supervise.Signals;
@@ -10,6 +11,7 @@ import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.ops.ShellCommand;
 import io.omnirelay.cli.ops.config.ConfigSync;
 import io.omnirelay.cli.ops.config.SyncedFile;
 import io.omnirelay.cli.output.OutputFile;
@@ -78,7 +80,7 @@ public final class SyncCommand implements Callable<Integer> {
     @Option(
             names = "--exec-timeout",
             paramLabel = "TIME",
-            description = "Time limit for each of the two commands. Default: ${DEFAULT-VALUE}.")
+            description = "Time limit for each command. Default: ${DEFAULT-VALUE}.")
     String execTimeout = "30s";
 
     @Option(
@@ -107,6 +109,21 @@ public final class SyncCommand implements Callable<Integer> {
             paramLabel = "KEY=VALUE",
             description = "A label by which a release can select this instance. Repeatable.")
     Map<String, String> instanceLabels = new HashMap<>();
+
+    @Option(
+            names = "--peer",
+            paramLabel = "ID",
+            description =
+                    "The peer that uses the file. A release is aborted if its candidate takes that peer down. Default: the peer with the instance's name.")
+    String peer = "";
+
+    @Option(
+            names = "--health",
+            paramLabel = "COMMAND",
+            description =
+                    "Run this every 3 s during a release, which is aborted if its candidate makes the command fail.")
+    @Nullable
+    String healthCommand;
 
     @Option(names = "--once", description = "Update the file once, and exit.")
     boolean once;
@@ -145,9 +162,12 @@ public final class SyncCommand implements Callable<Integer> {
                 instanceName,
                 instanceLabels,
                 () -> HostName.get() + ":" + outputFile.toAbsolutePath().normalize());
-        new Check().labels("--instance-label", instance.labels()).error().ifPresent(error -> {
-            throw new RegistryException(error);
-        });
+        (peer.isEmpty() ? new Check() : new Check().id("--peer", peer))
+                .labels("--instance-label", instance.labels())
+                .error()
+                .ifPresent(error -> {
+                    throw new RegistryException(error);
+                });
         try (Session session = config.mesh.sessionWithoutCheck()) {
             if (once) {
                 try (TokenRenewal _ = new TokenRenewal(session.client())) {
@@ -156,7 +176,8 @@ public final class SyncCommand implements Callable<Integer> {
                 }
                 return 0;
             }
-            ConfigSync sync = new ConfigSync(name, instance, file, streams);
+            ConfigSync sync =
+                    new ConfigSync(name, instance, reporter -> watchHealth(reporter, commandTimeout), file, streams);
             try (Interrupt interrupt = new Interrupt(sync::stop, streams, ExitCode.OK);
                     Signals hangUp = Signals.only("HUP", sync::reload);
                     // The session closes first, so that the registry drops this process's report of which version it
@@ -166,6 +187,20 @@ public final class SyncCommand implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    private void watchHealth(ConfigReporter reporter, Duration timeout) {
+        reporter.peer(peer);
+        String command = healthCommand;
+        if (command != null) {
+            Map<String, String> variables = Map.of(
+                    "CONFIG_NAME",
+                    name,
+                    "CONFIG_FILE",
+                    OutputFile.resolveLinks(outputFile).toString());
+            reporter.healthCheck(
+                    () -> ShellCommand.run(command, variables, timeout).isEmpty());
+        }
     }
 
     /** Falls back to the current version, so that a bad candidate does not keep a program from starting. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ public final class ConfigSync {
 
     private final String name;
     private final InstanceIdentity instance;
+    private final Consumer<ConfigReporter> health;
     private final SyncedFile file;
     private final Streams streams;
     private final Semaphore wakeups = new Semaphore(0);
@@ -52,7 +54,10 @@ public final class ConfigSync {
      */
     private record Retry(Duration delay, long atNanos, boolean wasFileMissing) {}
 
-    public ConfigSync(String name, InstanceIdentity instance, SyncedFile file, Streams streams) {
+    /** @param health tells the reporter how a release can see whether the program that reads the file is healthy */
+    public ConfigSync(
+            String name, InstanceIdentity instance, Consumer<ConfigReporter> health, SyncedFile file, Streams streams) {
+        this.health = health;
         this.instance = instance;
         this.name = name;
         this.file = file;
@@ -71,6 +76,7 @@ public final class ConfigSync {
                 Informer<ConfigDocument> informer = Informer.config(session.client(), request)
                         .handler(new WakeupHandler())
                         .start()) {
+            health.accept(reporter);
             var unused = informer.awaitSynced(session.settings().deadline());
             while (!stopped) {
                 Optional<RegistryException> failure = informer.failure().or(() -> refusal(informer.taskStatus()));

@@ -125,7 +125,14 @@ record Change(
     }
 
     ImportResult result(Outcome outcome) {
-        return new ImportResult(kind, name, outcome, null, this::differences, kept);
+        return new ImportResult(
+                kind,
+                name,
+                outcome,
+                null,
+                this::differences,
+                kept,
+                stored == null || desired == null ? "" : kind.noteOnUpdate(desired.get()));
     }
 
     ImportResult failed(ErrorDetail error) {

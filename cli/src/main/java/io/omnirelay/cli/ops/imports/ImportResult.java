@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the error if the outcome is FAILED, and otherwise null
  * @param differences computes the fields that are changed, or those that a new record has
  * @param kept the differences that an apply leaves, because the file does not own them
+ * @param note says how the change takes effect; empty if it does so at once
  */
 public record ImportResult(
         RecordAdapter kind,
@@ -22,7 +23,8 @@ public record ImportResult(
         Outcome outcome,
         @Nullable ErrorDetail failure,
         Supplier<List<Difference>> differences,
-        List<Kept> kept) {
+        List<Kept> kept,
+        String note) {
 
     /** What can happen to a record. */
     public enum Outcome {
@@ -49,7 +51,7 @@ public record ImportResult(
     }
 
     static ImportResult failed(RecordAdapter kind, String name, ErrorDetail error) {
-        return new ImportResult(kind, name, Outcome.FAILED, error, List::of, List.of());
+        return new ImportResult(kind, name, Outcome.FAILED, error, List::of, List.of(), "");
     }
 
     boolean hasCode(ErrorCode code) {

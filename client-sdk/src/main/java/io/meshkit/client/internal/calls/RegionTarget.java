@@ -46,8 +46,9 @@ public enum RegionTarget {
             ReplicationServiceGrpc.SERVICE_NAME);
     private static final Set<String> PRIMARY_SERVICES =
             Set.of(LeaseServiceGrpc.SERVICE_NAME, TransactionServiceGrpc.SERVICE_NAME);
-    private static final Pattern HOME_RPCS = Pattern.compile("Token|Certificate|Approval"
-            + "|/(Join|ApproveMutation|RejectMutation|GetServiceStatus|ReportConfig|GetConfigStatus)$");
+    private static final Pattern HOME_RPCS = Pattern.compile(
+            "Token|Certificate|Approval"
+                    + "|/(Join|ApproveMutation|RejectMutation|GetServiceStatus|ReportConfig|GetConfigStatus|ListReleaseReports)$");
     private static final Set<String> HOME_KINDS =
             Set.of("token", "join_token", "certificate", "revocation", "member", "approval", "experiment");
 

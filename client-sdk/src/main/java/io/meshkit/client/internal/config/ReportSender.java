@@ -44,7 +44,7 @@ public final class ReportSender {
 
     private record Key(long reporter, String document) {}
 
-    /** A report and the time at which it last changed. */
+    /** A report and the time at which its versions last changed. */
     private record Item(ConfigReport report, long sinceNanos) {
         boolean isRemoval() {
             return !report.hasApplied() && !report.hasRejected();
@@ -98,9 +98,13 @@ public final class ReportSender {
 
     /** Replaces the reporter's report about the document. A report without a version removes it. */
     public synchronized void put(ConfigReport report) {
-        Key key = new Key(report.getReporterId(), report.getName());
-        Item item = new Item(report, System.nanoTime());
+        Key key = keyOf(report);
         Item previousItem = items.get(key);
+        boolean hasSameVersions = previousItem != null
+                && previousItem.report().getApplied().equals(report.getApplied())
+                && previousItem.report().getRejected().equals(report.getRejected());
+        Item item = new Item(
+                report, previousItem != null && hasSameVersions ? previousItem.sinceNanos() : System.nanoTime());
         boolean isNew = previousItem == null
                 ? !item.isRemoval()
                 : !previousItem.report().equals(report);
@@ -121,12 +125,16 @@ public final class ReportSender {
         hasChanged = true;
     }
 
-    /** Removes all reports from the registry, unless the last call has failed. They otherwise expire. */
+    /** Removes all reports from the registry. After a failed call they are left to expire, unless a release would take that for a crash. */
     public CompletableFuture<?> close() {
         CompletableFuture<?> pendingSend;
         List<Item> removals;
         synchronized (this) {
-            boolean shouldSendRemovals = !closed && hasSent && pauseMs == 0;
+            boolean shouldSendRemovals = !closed
+                    && hasSent
+                    && (pauseMs == 0
+                            || items.values().stream()
+                                    .anyMatch(item -> item.report().getReleaseRevision() > 0));
             closed = true;
             if (!shouldSendRemovals) {
                 return CompletableFuture.completedFuture(null);
@@ -135,6 +143,10 @@ public final class ReportSender {
             removals = items.values().stream().map(ReportSender::removalOf).toList();
         }
         return pendingSend.thenCompose(_ -> send(removals));
+    }
+
+    private static Key keyOf(ConfigReport report) {
+        return new Key(report.getReporterId(), report.getName());
     }
 
     private static Item removalOf(Item item) {
@@ -164,15 +176,13 @@ public final class ReportSender {
                 return;
             }
             itemsToSend = new ArrayList<>(items.values());
-            // A removal is sent only once. If it is lost, the report expires.
-            items.values().removeIf(Item::isRemoval);
             hasChanged = false;
             hasSent = true;
             awaitingNewCredential = false;
             currentSend = sendFuture;
         }
-        var unused =
-                send(itemsToSend).whenComplete((response, failure) -> onSendComplete(sendFuture, response, failure));
+        var unused = send(itemsToSend)
+                .whenComplete((response, failure) -> onSendComplete(sendFuture, itemsToSend, response, failure));
     }
 
     private CompletableFuture<ReportConfigResponse> send(List<Item> itemsToSend) {
@@ -180,12 +190,19 @@ public final class ReportSender {
         for (int from = 0; from < itemsToSend.size(); from += ConfigReportLimits.REPORTS_MAX) {
             List<Item> batch =
                     itemsToSend.subList(from, Math.min(itemsToSend.size(), from + ConfigReportLimits.REPORTS_MAX));
-            // Send the batches one after another. If the registry dropped reports of a batch, keep that batch's
-            // response.
-            result = result.thenCompose(previousResponse -> call.apply(requestOf(batch))
-                    .thenApply(next -> previousResponse.getDropped() > 0 ? previousResponse : next));
+            result =
+                    result.thenCompose(earlier -> call.apply(requestOf(batch)).thenApply(next -> merge(earlier, next)));
         }
         return result;
+    }
+
+    /** Only some batches may have a document with a release, and the shortest interval counts for all. */
+    private static ReportConfigResponse merge(ReportConfigResponse earlier, ReportConfigResponse next) {
+        boolean isShorter = earlier.hasInterval() && millis(earlier.getInterval()) < millis(next.getInterval());
+        return (isShorter ? earlier : next)
+                .toBuilder()
+                        .setDropped(earlier.getDropped() + next.getDropped())
+                        .build();
     }
 
     private static ReportConfigRequest requestOf(List<Item> batch) {
@@ -198,7 +215,10 @@ public final class ReportSender {
     }
 
     private synchronized void onSendComplete(
-            CompletableFuture<Void> completion, @Nullable ReportConfigResponse response, @Nullable Throwable failure) {
+            CompletableFuture<Void> completion,
+            List<Item> sent,
+            @Nullable ReportConfigResponse response,
+            @Nullable Throwable failure) {
         completion.complete(null);
         if (response == null) {
             RegistryException problem = Problems.of(Objects.requireNonNull(failure));
@@ -209,6 +229,8 @@ public final class ReportSender {
             sendIn(withJitter(pauseMs));
             return;
         }
+        // A removal is repeated until it has arrived, because a release takes a report that is left over for a crash.
+        sent.stream().filter(Item::isRemoval).forEach(item -> items.remove(keyOf(item.report()), item));
         pauseMs = 0;
         credentialRejected = false;
         jitterMs = Math.max(0, millis(response.getJitter()));

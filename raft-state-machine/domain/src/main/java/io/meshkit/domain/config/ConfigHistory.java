@@ -89,6 +89,14 @@ public final class ConfigHistory {
     }
 
     /** Ends a scan that has read as much as one call may. */
+    /** Returns true if the document's version with this revision is still kept, and has the same content as the other. */
+    public static boolean hasContent(StoreView view, long revision, ConfigDocument other) {
+        return Optional.ofNullable(findByRevision(view, other.getName(), revision))
+                .flatMap(Version::content)
+                .filter(version -> EncodedDocuments.contentOf(version).equals(EncodedDocuments.contentOf(other)))
+                .isPresent();
+    }
+
     static boolean isLong(VersionScan scan) {
         return scan.size() > MAX_VERSIONS && scan.bytesRead() > SCAN_BYTES_MAX;
     }
@@ -262,8 +270,9 @@ public final class ConfigHistory {
     }
 
     static ConfigVersionRow toRow(ConfigDocument candidate, ConfigRelease release) {
-        return toRow(candidate, release.getReason()).toBuilder()
-                .setReleaseState(release.getState())
-                .build();
+        ConfigVersionRow.Builder row =
+                toRow(candidate, release.getReason()).toBuilder().setReleaseState(release.getState());
+        // The rows of a release that has ended before feature level 8 must stay as they were.
+        return (release.hasEndedAt() || ConfigReleases.isRunning(release) ? row.setRelease(release) : row).build();
     }
 }

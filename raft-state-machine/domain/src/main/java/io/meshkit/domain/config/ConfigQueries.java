@@ -62,7 +62,7 @@ public final class ConfigQueries {
         ListConfigHistoryResponse.Builder response = ListConfigHistoryResponse.newBuilder()
                 .setPurging(PurgeSteps.isRemovingContent(view, request.getName()));
         ConfigHistory.listVersions(view, request.getName()).stream()
-                .map(Version::summary)
+                .map(version -> version.summary().toBuilder().clearRelease().build())
                 .filter(version -> request.getWithCandidates() || ConfigReleases.wasCurrent(version))
                 .forEach(response::addVersions);
         return response.getVersionsCount() == 0 && !response.getPurging()

@@ -9,6 +9,7 @@ import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedDocuments;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReleaseHandlers {
     private static final int ALL_PERCENT = 100;
     private static final long WAIT_MS_DEFAULT = 5 * 60_000;
+    private static final long PROGRESS_DEADLINE_MS_DEFAULT = 10 * 60_000;
     private static final long WAIT_MS_MAX = 7 * 24 * 3_600_000L;
 
     private ReleaseHandlers() {}
@@ -65,12 +67,7 @@ public final class ReleaseHandlers {
                         EndConfigReleaseRequest.getDefaultInstance(),
                         EndConfigReleaseRequest::getName,
                         (request, check) -> {},
-                        (context, request, record) -> request.getPromotes()
-                                ? promote(
-                                        context,
-                                        record.getRelease().getCandidate().getModRevision(),
-                                        record)
-                                : abort(context, record)),
+                        ReleaseHandlers::end),
                 handler(
                         AdvanceConfigReleaseRequest.getDefaultInstance(),
                         AdvanceConfigReleaseRequest::getName,
@@ -135,6 +132,9 @@ public final class ReleaseHandlers {
         if (plan.hasWait()) {
             check.duration("plan.wait", plan.getWait(), 0, WAIT_MS_MAX);
         }
+        if (plan.hasProgressDeadline()) {
+            check.duration("plan.progressDeadline", plan.getProgressDeadline(), 0, WAIT_MS_MAX);
+        }
     }
 
     private static Decision<ConfigDocument> release(
@@ -149,11 +149,7 @@ public final class ReleaseHandlers {
         ConfigDocument.Builder withCandidate = request.hasText()
                 ? record.toBuilder().setCandidateText(ConfigKind.withDefaultFormat(request.getText()))
                 : record.toBuilder().setCandidateDocument(request.getDocument());
-        ConfigReleasePlan plan = request.getPlan().hasWait()
-                ? request.getPlan()
-                : request.getPlan().toBuilder()
-                        .setWait(Times.duration(WAIT_MS_DEFAULT))
-                        .build();
+        ConfigReleasePlan plan = withDefaults(context, request.getPlan(), record.getRelease());
         ErrorDetail running = checkNotReleasing(record);
         if (running != null) {
             return withCandidate.build().equals(record) ? replacePlan(record, plan) : Decision.refuse(running);
@@ -190,6 +186,25 @@ public final class ReleaseHandlers {
         return Decision.put(started);
     }
 
+    /** Fills in the times that the plan omits. Those of a running release stay as they are. */
+    private static ConfigReleasePlan withDefaults(
+            CommandContext context, ConfigReleasePlan requested, ConfigRelease earlier) {
+        ConfigReleasePlan.Builder defaults = ConfigReleasePlan.newBuilder().setWait(Times.duration(WAIT_MS_DEFAULT));
+        if (context.featureLevel() >= FeatureLevel.RELEASE_INSTANCES) {
+            defaults = ConfigReleases.isRunning(earlier)
+                    ? earlier.getPlan().toBuilder()
+                    : defaults.setProgressDeadline(Times.duration(PROGRESS_DEADLINE_MS_DEFAULT));
+        }
+        ConfigReleasePlan.Builder plan = requested.toBuilder();
+        if (!requested.hasWait()) {
+            plan.setWait(defaults.getWait());
+        }
+        if (!requested.hasProgressDeadline() && defaults.hasProgressDeadline()) {
+            plan.setProgressDeadline(defaults.getProgressDeadline());
+        }
+        return plan.build();
+    }
+
     private static Decision<ConfigDocument> replacePlan(ConfigDocument record, ConfigReleasePlan plan) {
         ConfigRelease release = record.getRelease();
         if (plan.equals(release.getPlan())) {
@@ -214,8 +229,35 @@ public final class ReleaseHandlers {
                         record.getRelease().toBuilder()
                                 .setPercentage(request.getPercentage())
                                 .setThreshold(request.getThreshold())
-                                .setReached(request.getReached()))
+                                .setReached(request.getReached())
+                                .clearInstances()
+                                .addAllInstances(request.getInstancesList()))
                 : notRunning(record);
+    }
+
+    private static Decision<ConfigDocument> end(
+            CommandContext context, EndConfigReleaseRequest request, ConfigDocument stored) {
+        ConfigDocument.Builder record = stored.toBuilder();
+        if (request.getInstancesCount() > 0 && ConfigReleases.isRunning(stored.getRelease())) {
+            record.getReleaseBuilder().clearInstances().addAllInstances(request.getInstancesList());
+        }
+        return request.getPromotes()
+                ? promote(context, stored.getRelease().getCandidate().getModRevision(), record.build())
+                : abort(context, record.build());
+    }
+
+    private static ConfigRelease.Builder ended(
+            CommandContext context, ConfigRelease release, ConfigReleaseState state) {
+        ConfigRelease.Builder ended =
+                release.toBuilder().setState(state).setOutcome(context.options().getReason());
+        return context.featureLevel() < FeatureLevel.RELEASE_INSTANCES
+                ? ended
+                : ended.setEndedBy(context.principal())
+                        .setEndedAt(context.time())
+                        .clearInstances()
+                        .addAllInstances(release.getInstancesList().stream()
+                                .filter(instance -> !instance.getName().isEmpty())
+                                .toList());
     }
 
     private static Decision<ConfigDocument> promote(CommandContext context, long revision, ConfigDocument record) {
@@ -235,10 +277,8 @@ public final class ReleaseHandlers {
         }
         return put(
                 ConfigReleases.candidate(record),
-                release.toBuilder()
-                        .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_PROMOTED)
-                        .setCurrent(release.getCandidate())
-                        .setOutcome(context.options().getReason()));
+                ended(context, release, ConfigReleaseState.CONFIG_RELEASE_STATE_PROMOTED)
+                        .setCurrent(release.getCandidate()));
     }
 
     private static Decision<ConfigDocument> abort(CommandContext context, ConfigDocument record) {
@@ -246,9 +286,7 @@ public final class ReleaseHandlers {
             case CONFIG_RELEASE_STATE_RUNNING ->
                 put(
                         ConfigReleases.current(record),
-                        record.getRelease().toBuilder()
-                                .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED)
-                                .setOutcome(context.options().getReason()));
+                        ended(context, record.getRelease(), ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED));
             case CONFIG_RELEASE_STATE_ABORTED -> Decision.put(record);
             case CONFIG_RELEASE_STATE_PROMOTED ->
                 Decision.refuse(Errors.precondition(

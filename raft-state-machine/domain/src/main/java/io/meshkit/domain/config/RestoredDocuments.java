@@ -42,7 +42,7 @@ public final class RestoredDocuments {
                 ErrorCode.PRECONDITION_FAILED,
                 PurgedHashes.OVERRIDE_FIELD,
                 "the backup has a purged version of config " + saved.getName(),
-                "Restore a later backup. Or add --restore-purged, or set allowPurged, and then replace and purge the version again.");
+                "Restore a later backup. Or add --restore-purged, or set allowPurged. That applies to every document with purged content, so check the others too, and replace and purge each again.");
     }
 
     private static boolean wasPurged(StoreView view, ConfigDocument saved) {

@@ -18,9 +18,12 @@ public record Version(ConfigVersion summary, @Nullable ConfigDocument config) {
     static Version of(ConfigVersionRow row) {
         ConfigDocument config = row.getConfig();
         RecordMeta meta = config.getMeta();
+        ConfigVersion.Builder summary = ConfigVersion.newBuilder();
+        if (row.hasRelease()) {
+            summary.setRelease(row.getRelease());
+        }
         return new Version(
-                ConfigVersion.newBuilder()
-                        .setRevision(meta.getModRevision())
+                summary.setRevision(meta.getModRevision())
                         .setVersion(meta.getVersion())
                         .setUpdatedAt(meta.getUpdatedAt())
                         .setUpdatedBy(meta.getUpdatedBy())

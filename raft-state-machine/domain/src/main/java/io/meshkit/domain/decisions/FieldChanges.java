@@ -23,7 +23,7 @@ final class FieldChanges {
     /** A deeper value is compared as a whole, because each of its fields would repeat the path. */
     private static final int PATH_CHARS_MAX = 512;
 
-    /** A file neither starts nor ends the release of a document that exists. */
+    /** A release takes effect in the other fields, when it is promoted. */
     private static final List<String> RELEASE_FIELDS = List.of("release", "candidate_document", "candidate_text");
 
     private static final String PRESENT = "{}";

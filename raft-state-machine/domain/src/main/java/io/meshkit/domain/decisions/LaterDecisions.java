@@ -1,6 +1,8 @@
 package io.meshkit.domain.decisions;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.config.ConfigHistory;
 import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Journal;
@@ -15,6 +17,9 @@ import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FileMode;
 import io.meshkit.v1.RecordChange;
@@ -61,6 +66,9 @@ public final class LaterDecisions implements CommandContext.Guard {
                     && (kind.affectsAccess() || mode != FileMode.FILE_MODE_SET)) {
                 refusal = checkNotReverted(context, kind, change);
             }
+            if (refusal == null) {
+                refusal = checkNotAborted(context, change);
+            }
             if (refusal != null) {
                 return refusal;
             }
@@ -81,6 +89,26 @@ public final class LaterDecisions implements CommandContext.Guard {
             }
         }
         return null;
+    }
+
+    /** A pipeline that applies its files regularly must not give a bad version to the canaries again and again. */
+    private static @Nullable ErrorDetail checkNotAborted(CommandContext context, RecordChange update) {
+        ConfigDocument after = update.getAfter().getConfig();
+        ConfigRelease earlier = EncodedDocuments.releaseOf(update.getBefore().getConfig());
+        if (earlier.getState() != ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED
+                || !ConfigReleases.isRunning(EncodedDocuments.releaseOf(after))
+                || !ConfigHistory.hasContent(
+                        context.view(),
+                        earlier.getCandidate().getModRevision(),
+                        EncodedDocuments.candidateVersion(after))) {
+            return null;
+        }
+        return Errors.ofField(
+                ErrorCode.PRECONDITION_FAILED,
+                OVERRIDE_FIELD,
+                "the file would undo a later decision: the release of this content as version "
+                        + earlier.getCandidate().getVersion() + " was aborted",
+                "Update the file. To undo the decision, set options.undoDecision.");
     }
 
     /** Returns an error if the update gives a field the value that someone has replaced. */

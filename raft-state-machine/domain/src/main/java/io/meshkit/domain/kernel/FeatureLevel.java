@@ -168,6 +168,9 @@ public final class FeatureLevel {
     /** A purge keeps hashes of its content, removes every version that has it, and refuses it from then on. */
     public static final int PURGE_HASHES = 8;
 
+    /** A release lists its instances, has a progress deadline, and records who has ended it. */
+    public static final int RELEASE_INSTANCES = 8;
+
     /**
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.

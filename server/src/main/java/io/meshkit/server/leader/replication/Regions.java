@@ -2,27 +2,35 @@ package io.meshkit.server.leader.replication;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.runtime.calls.Principal;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Failover;
 import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.ListReleaseReportsRequest;
+import io.meshkit.v1.ListReleaseReportsResponse;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Replication;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +44,8 @@ import java.util.concurrent.TimeUnit;
  * connections. The {@link Replicator}'s thread maintains the links. Thread-safe.
  */
 public final class Regions implements ApplyListener {
+
+    private static final Duration REPORTS_TIMEOUT = Duration.ofSeconds(5);
 
     private final Replica replica;
     private final String quorumId;
@@ -245,6 +255,30 @@ public final class Regions implements ApplyListener {
 
     Optional<RegionLink> link(String region) {
         return Optional.ofNullable(links.get(region));
+    }
+
+    /** Asks another region what its instances have reported about a release. It does not block. */
+    public CompletableFuture<ListReleaseReportsResponse> readReleaseReports(
+            String region, ListReleaseReportsRequest request) {
+        return CompletableFuture.supplyAsync(
+                () -> link(region)
+                        .orElseThrow()
+                        .client()
+                        .exchange(
+                                ConfigServiceGrpc.getListReleaseReportsMethod(),
+                                request,
+                                CallSettings.DEFAULT.withDeadline(REPORTS_TIMEOUT))
+                        .response(),
+                Thread.ofVirtual().name("release-reports")::start);
+    }
+
+    public boolean isNodeOfAnyRegion(Principal principal) {
+        return newestTopology.record().getRegionsList().stream().anyMatch(region -> isNodeOfRegion(region, principal));
+    }
+
+    static boolean isNodeOfRegion(Region region, Principal principal) {
+        return region.getPrincipal().equals(principal.name())
+                && principal.method().equals(Caller.MTLS_METHOD);
     }
 
     /** Returns the newest replication record that any region has reported. */

@@ -9,7 +9,6 @@ import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.IndexScans;
-import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
@@ -41,7 +40,6 @@ import io.meshkit.v1.ListSharedCredentialsRequest;
 import io.meshkit.v1.ListSharedCredentialsResponse;
 import io.meshkit.v1.NodeAddress;
 import io.meshkit.v1.PromoteRegionRequest;
-import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.RenewCertificateRequest;
@@ -116,7 +114,7 @@ public record ReplicationRpcHandlers(
 
     private ListSharedCredentialsResponse listCredentials(
             ListSharedCredentialsRequest request, Principal principal, Deadline deadline) {
-        if (!isNodeOfAnyRegion(principal)) {
+        if (!regions.isNodeOfAnyRegion(principal)) {
             throw RegistryException.of(
                     ErrorCode.FORBIDDEN,
                     "only the nodes of other regions may read shared credentials",
@@ -128,7 +126,7 @@ public record ReplicationRpcHandlers(
 
     private ListPurgedContentResponse listPurgedContent(
             ListPurgedContentRequest request, Principal principal, Deadline deadline) {
-        if (!isNodeOfAnyRegion(principal)
+        if (!regions.isNodeOfAnyRegion(principal)
                 && principal.grants().checkAccessToAllRecords(READ_HASHES, regions.nowMs()) != null) {
             throw RegistryException.of(
                     ErrorCode.FORBIDDEN,
@@ -137,16 +135,6 @@ public record ReplicationRpcHandlers(
         }
         barrier.confirm(deadline);
         return replica.read(view -> PurgedHashes.list(view, request));
-    }
-
-    private boolean isNodeOfAnyRegion(Principal principal) {
-        return regions.newestTopology().record().getRegionsList().stream()
-                .anyMatch(region -> isNodeOfRegion(region, principal));
-    }
-
-    private static boolean isNodeOfRegion(Region region, Principal principal) {
-        return region.getPrincipal().equals(principal.name())
-                && principal.method().equals(Caller.MTLS_METHOD);
     }
 
     private GetReplicationStatusResponse status(Deadline deadline) {
@@ -167,7 +155,7 @@ public record ReplicationRpcHandlers(
         // former primary thus learns of a failover even if its own calls cannot reach the new primary.
         if (regions.newestTopology()
                 .region(caller.getRegion())
-                .filter(region -> isNodeOfRegion(region, principal))
+                .filter(region -> Regions.isNodeOfRegion(region, principal))
                 .isPresent()) {
             regions.observe(caller.getReplication());
             regions.link(caller.getRegion()).ifPresent(link -> link.onReported(caller));

@@ -1,29 +1,26 @@
 package io.meshkit.server.leader.reports;
 
-import static io.meshkit.domain.replication.ReplicationKind.REPLICATION;
-
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Message;
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.internal.v1.ReadReportsRequest;
 import io.meshkit.internal.v1.ReadReportsResponse;
 import io.meshkit.internal.v1.ReadReportsResponse.Row;
 import io.meshkit.internal.v1.StoreReportsRequest;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.leader.releases.Moment;
 import io.meshkit.server.leader.reports.ReportStore.StoredReport;
-import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigInstance;
 import io.meshkit.v1.ConfigInstanceState;
 import io.meshkit.v1.GetConfigStatusRequest;
 import io.meshkit.v1.GetConfigStatusResponse;
-import io.meshkit.v1.Region;
-import io.meshkit.v1.Replication;
+import io.meshkit.v1.ListReleaseReportsRequest;
+import io.meshkit.v1.ListReleaseReportsResponse;
 import io.meshkit.v1.ReportConfigResponse;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -46,6 +43,7 @@ public final class LeaderReports {
 
     private static final List<ConfigInstanceState> STATE_ORDER = List.of(
             ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED,
+            ConfigInstanceState.CONFIG_INSTANCE_STATE_NEEDS_RESTART,
             ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED,
             ConfigInstanceState.CONFIG_INSTANCE_STATE_CANDIDATE,
             ConfigInstanceState.CONFIG_INSTANCE_STATE_APPLIED);
@@ -116,7 +114,8 @@ public final class LeaderReports {
                 .setCandidate(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_CANDIDATE))
                 .setApplied(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_APPLIED))
                 .setRejected(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED))
-                .setOutdated(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED))
+                .setOutdated(count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED)
+                        + count(documentReports, versions, ConfigInstanceState.CONFIG_INSTANCE_STATE_NEEDS_RESTART))
                 .setOmitted(matchingReports.size() - response.getRowsCount());
         if (readRequest.hasRelease()) {
             summary.setRelease(readRequest.getRelease());
@@ -132,7 +131,7 @@ public final class LeaderReports {
             summary.addWarnings("Instances may be missing, because the leader has reached its memory"
                     + " limit for tracking which config versions they have applied.");
         }
-        List<String> otherRegions = otherRegions();
+        List<String> otherRegions = replica.read(Releases::otherRegions);
         if (!otherRegions.isEmpty()) {
             summary.addWarnings("Instances may be missing, because each reports only to the region whose endpoints it"
                     + " was given. Also check the other regions: " + String.join(", ", otherRegions) + ".");
@@ -140,23 +139,20 @@ public final class LeaderReports {
         return response.setSummary(summary).build();
     }
 
-    /** Returns the command that advances, promotes or aborts one of the running releases, if that is due. */
-    public Optional<Message> nextReleaseStep(StoreView view) {
-        return Optional.ofNullable(currentTerm())
-                .flatMap(leaderTerm -> leaderTerm.releases().nextStep(view));
+    /**
+     * Returns this region's reports on a release that another region decides.
+     *
+     * @throws RegistryException NO_LEADER if this node is not the leader
+     */
+    public ListReleaseReportsResponse readRelease(ListReleaseReportsRequest request) {
+        Releases releases = requireLeader().releases();
+        return replica.read(view -> releases.ownReports(view, request));
     }
 
-    private List<String> otherRegions() {
-        try (StoreSnapshot view = replica.snapshot()) {
-            Replication replication = REPLICATION.get(view, REPLICATION.ref());
-            String ownRegion = RegionStates.row(view).getName();
-            return replication == null
-                    ? List.of()
-                    : replication.getRegionsList().stream()
-                            .map(Region::getName)
-                            .filter(name -> !name.equals(ownRegion))
-                            .toList();
-        }
+    /** Returns the command that advances, promotes or aborts one of the running releases, if that is due. */
+    public Optional<Message> nextReleaseStep(StoreView view, RemoteReports.Source regions) {
+        return Optional.ofNullable(currentTerm())
+                .flatMap(leaderTerm -> leaderTerm.releases().nextStep(view, regions));
     }
 
     private static int count(
@@ -204,7 +200,11 @@ public final class LeaderReports {
                 term = null;
             } else if (term == null || term.number() < number) {
                 ReportStore store = new ReportStore(BYTES_MAX, LeaderReports::monotonicMs);
-                term = new LeaderTerm(number, clock.millis(), store, new Releases(store, LeaderReports::monotonicMs));
+                term = new LeaderTerm(
+                        number,
+                        clock.millis(),
+                        store,
+                        new Releases(store, () -> new Moment(monotonicMs(), clock.millis())));
             }
             return term;
         }

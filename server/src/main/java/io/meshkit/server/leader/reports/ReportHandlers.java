@@ -3,7 +3,10 @@ package io.meshkit.server.leader.reports;
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 import static io.meshkit.domain.config.ConfigPurgeKind.CONFIG_PURGE;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.ConfigReportLimits;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.config.ConfigKind;
@@ -20,6 +23,7 @@ import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.api.Reads;
+import io.meshkit.server.leader.replication.Regions;
 import io.meshkit.server.quorum.proposals.LeaderRetry;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.MemberCalls;
@@ -37,10 +41,15 @@ import io.meshkit.v1.ConfigReport;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetConfigStatusRequest;
 import io.meshkit.v1.GetConfigStatusResponse;
+import io.meshkit.v1.ListReleaseReportsRequest;
+import io.meshkit.v1.ListReleaseReportsResponse;
 import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.ReportConfigRequest;
 import io.meshkit.v1.ReportConfigResponse;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +64,8 @@ public record ReportHandlers(
         LeaderRetry retry,
         Reads reads,
         AccessState access,
-        Denials denials) {
+        Denials denials,
+        Regions regions) {
     /** The access rules of the RPCs that read a document. {@code false} means that they are not open to all callers. */
     private static final RpcRule GET_CONFIG_RULE =
             new RpcRule("GetConfig", Scope.SCOPE_READ, VerbKind.VERB_KIND_READ, false);
@@ -68,6 +78,7 @@ public record ReportHandlers(
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(ReportConfigRequest.class, this::report);
         rpcs.on(GetConfigStatusRequest.class, this::status);
+        rpcs.on(ListReleaseReportsRequest.class, this::releaseReports);
     }
 
     /**
@@ -80,20 +91,48 @@ public record ReportHandlers(
         StoreReportsRequest storeRequest = StoreReportsRequest.newBuilder()
                 .setPrincipal(principal.name())
                 .addAllReports(request.getReportsList().stream()
-                        .filter(report -> ReportStore.isRemoval(report)
-                                || isAllowed(grants, GET_CONFIG_RULE, report.getName())
-                                || isAllowed(grants, WATCH_CONFIG_RULE, report.getName()))
+                        .flatMap(report -> isAllowed(grants, GET_CONFIG_RULE, report.getName())
+                                        || isAllowed(grants, WATCH_CONFIG_RULE, report.getName())
+                                ? Stream.of(withValidLabels(report))
+                                : Stream.of(report.toBuilder()
+                                                .clearAcceptsCandidates()
+                                                .build())
+                                        .filter(ReportStore::isRemoval))
                         .toList())
                 .build();
+        return onLeader(ReportNodeServiceGrpc.getStoreReportsMethod(), leaderReports::store, storeRequest, deadline);
+    }
+
+    /** A release must hear from an instance even if one of its labels is invalid. No plan can have such a label. */
+    private static ConfigReport withValidLabels(ConfigReport report) {
+        ConfigReport.Builder valid = report.toBuilder();
+        report.getLabelsMap()
+                .forEach((key, value) -> new Check()
+                        .labels("labels", Map.of(key, value))
+                        .error()
+                        .ifPresent(_ -> valid.removeLabels(key)));
+        return valid.build();
+    }
+
+    private ListReleaseReportsResponse releaseReports(
+            ListReleaseReportsRequest request, Principal principal, Deadline deadline) {
+        if (!regions.isNodeOfAnyRegion(principal)) {
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "only the nodes of other regions may read the reports on a release",
+                    "Use omnirelay mesh config status instead.");
+        }
+        return onLeader(
+                ReportNodeServiceGrpc.getReadReleaseReportsMethod(), leaderReports::readRelease, request, deadline);
+    }
+
+    private <Q extends Message, R extends Message> R onLeader(
+            MethodDescriptor<Q, R> method, Function<Q, R> local, Q request, Deadline deadline) {
         return retry.run(
                 deadline,
                 attempt -> attempt.leader().equals(self)
-                        ? leaderReports.store(storeRequest)
-                        : attempt.await(calls.call(
-                                attempt.leader(),
-                                ReportNodeServiceGrpc.getStoreReportsMethod(),
-                                storeRequest,
-                                deadline.remainingMs())));
+                        ? local.apply(request)
+                        : attempt.await(calls.call(attempt.leader(), method, request, deadline.remainingMs())));
     }
 
     private GetConfigStatusResponse status(GetConfigStatusRequest request, Principal principal, Deadline deadline) {
@@ -117,15 +156,8 @@ public record ReportHandlers(
         ReadReportsRequest readRequest = stored.request().toBuilder()
                 .setRequest(request.toBuilder().setLimit(limit == 0 ? LIMIT_DEFAULT : limit))
                 .build();
-        ReadReportsResponse reports = retry.run(
-                deadline,
-                attempt -> attempt.leader().equals(self)
-                        ? leaderReports.read(readRequest)
-                        : attempt.await(calls.call(
-                                attempt.leader(),
-                                ReportNodeServiceGrpc.getReadReportsMethod(),
-                                readRequest,
-                                deadline.remainingMs())));
+        ReadReportsResponse reports =
+                onLeader(ReportNodeServiceGrpc.getReadReportsMethod(), leaderReports::read, readRequest, deadline);
         Grants grants = access.grants(principal.caller());
         return reports.getSummary().toBuilder()
                 .addAllInstances(reports.getRowsList().stream()
@@ -215,7 +247,7 @@ public record ReportHandlers(
                             fieldPrefix + "reason",
                             "characters")
                     .duration(fieldPrefix + "age", report.getAge())
-                    .labels(fieldPrefix + "labels", report.getLabelsMap());
+                    .text(fieldPrefix + "peerId", report.getPeerId());
         }
         throwIfInvalid(check);
     }

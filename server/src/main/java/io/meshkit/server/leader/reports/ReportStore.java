@@ -69,10 +69,24 @@ final class ReportStore {
             List<String> otherDocuments,
             long sinceMs,
             long receivedMs,
+            boolean needsRestart,
             @Nullable Participant participant) {
+        /** Returns true if the instance has stopped cleanly during a release, which must not take that for a crash. */
+        boolean isWithdrawn() {
+            return applied.getRevision() == 0 && rejected.getRevision() == 0;
+        }
+
         StoredReport withoutReason() {
             return new StoredReport(
-                    key, applied, rejected, ByteString.EMPTY, List.of(), sinceMs, receivedMs, participant);
+                    key,
+                    applied,
+                    rejected,
+                    ByteString.EMPTY,
+                    List.of(),
+                    sinceMs,
+                    receivedMs,
+                    needsRestart,
+                    participant);
         }
 
         long bytes() {
@@ -91,12 +105,28 @@ final class ReportStore {
     /**
      * What a release needs to know about an instance.
      *
-     * @param ageMs how long the instance had been in its state when it reported
      * @param intervalMs when it was asked to report again
      */
-    record Participant(Map<String, String> labels, long ageMs, long intervalMs) {
+    record Participant(
+            Map<String, String> labels,
+            String peerId,
+            long releaseRevision,
+            boolean isUnhealthy,
+            boolean wasUnhealthyBefore,
+            long intervalMs) {
+        static Participant of(ConfigReport report, long intervalMs) {
+            return new Participant(
+                    Map.copyOf(report.getLabelsMap()),
+                    report.getPeerId(),
+                    report.getReleaseRevision(),
+                    report.getUnhealthy(),
+                    report.getUnhealthyBefore(),
+                    intervalMs);
+        }
+
         long bytes() {
             return NAME_OVERHEAD_BYTES
+                    + peerId.length()
                     + labels.entrySet().stream()
                             .mapToLong(label -> 2 * NAME_OVERHEAD_BYTES
                                     + label.getKey().length()
@@ -110,7 +140,7 @@ final class ReportStore {
      *
      * @param isIncomplete true if a report on the document may have been dropped recently
      */
-    record DocumentReports(List<StoredReport> reports, boolean isIncomplete) {}
+    record DocumentReports(List<StoredReport> reports, List<StoredReport> withdrawn, boolean isIncomplete) {}
 
     /**
      * The result of {@code put}.
@@ -160,9 +190,7 @@ final class ReportStore {
         long now = sweep();
         PrincipalUsage usage = usageByPrincipal.computeIfAbsent(principal, unused -> new PrincipalUsage());
         int dropped = 0;
-        long intervalMs = incomingReports.stream()
-                        .anyMatch(report ->
-                                report.getAcceptsCandidates() && documentsWithRelease.containsKey(report.getName()))
+        long intervalMs = incomingReports.stream().anyMatch(this::isInRelease)
                 ? Math.clamp(RELEASE_INTERVAL_MS_PER_REPORT * reports.size(), RELEASE_INTERVAL_MS_MIN, INTERVAL_MS)
                 : INTERVAL_MS;
         for (ConfigReport report : incomingReports) {
@@ -172,7 +200,7 @@ final class ReportStore {
             if (oldReport != null) {
                 release(oldReport);
             }
-            if (isRemoval(report)) {
+            if (isRemoval(report) && !isInRelease(report)) {
                 continue;
             }
             StoredReport newReport = new StoredReport(
@@ -183,9 +211,8 @@ final class ReportStore {
                     otherDocuments(report, incomingReports),
                     Math.max(0, unixMs - Times.ms(report.getAge())),
                     now,
-                    report.getAcceptsCandidates()
-                            ? new Participant(Map.copyOf(report.getLabelsMap()), Times.ms(report.getAge()), intervalMs)
-                            : null);
+                    report.getNeedsRestart(),
+                    report.getAcceptsCandidates() ? Participant.of(report, intervalMs) : null);
             if (!add(usage, newReport, freedBytes) && !add(usage, newReport.withoutReason(), freedBytes)) {
                 incompleteUntilMs[dropSlot(key.document())] = now + TTL_MS;
                 documentsWithRelease.replace(key.document(), now + TTL_MS);
@@ -198,6 +225,12 @@ final class ReportStore {
         return new Outcome(dropped, usage.reportCount, intervalMs);
     }
 
+    /** An instance can know of a release before the leader's next check does. */
+    private boolean isInRelease(ConfigReport report) {
+        return report.getAcceptsCandidates()
+                && (report.getReleaseRevision() > 0 || documentsWithRelease.containsKey(report.getName()));
+    }
+
     synchronized void setDocumentsWithRelease(Set<String> names) {
         documentsWithRelease.keySet().retainAll(names);
         names.forEach(name -> documentsWithRelease.putIfAbsent(name, incompleteUntilMs[dropSlot(name)]));
@@ -207,17 +240,18 @@ final class ReportStore {
     synchronized DocumentReports reportsFor(String document) {
         long now = sweep();
         List<StoredReport> liveReports = new ArrayList<>();
+        List<StoredReport> withdrawn = new ArrayList<>();
         for (StoredReport report :
                 reports.tailMap(new Key(document, "", "", Long.MIN_VALUE)).values()) {
             if (!report.key().document().equals(document)) {
                 break;
             }
             if (now - report.receivedMs() < TTL_MS) {
-                liveReports.add(report);
+                (report.isWithdrawn() ? withdrawn : liveReports).add(report);
             }
         }
         long untilMs = documentsWithRelease.getOrDefault(document, incompleteUntilMs[dropSlot(document)]);
-        return new DocumentReports(liveReports, now < untilMs);
+        return new DocumentReports(liveReports, withdrawn, now < untilMs);
     }
 
     private static int dropSlot(String document) {

@@ -30,6 +30,9 @@ record ReportedVersions(ConfigVersionId record, ConfigRelease release) {
         if (isCandidate(report.rejected()) || isCurrent(report.rejected())) {
             return ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED;
         }
+        if (report.needsRestart() && (isCandidate(report.applied()) || isCurrent(report.applied()))) {
+            return ConfigInstanceState.CONFIG_INSTANCE_STATE_NEEDS_RESTART;
+        }
         if (isCandidate(report.applied())) {
             return ConfigInstanceState.CONFIG_INSTANCE_STATE_CANDIDATE;
         }
@@ -38,7 +41,7 @@ record ReportedVersions(ConfigVersionId record, ConfigRelease release) {
                 : ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED;
     }
 
-    boolean isCandidate(ConfigVersionId id) {
+    private boolean isCandidate(ConfigVersionId id) {
         return ConfigReleases.isRunning(release) && id.equals(idOf(release.getCandidate()));
     }
 

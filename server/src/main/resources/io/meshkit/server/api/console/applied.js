@@ -4,14 +4,15 @@ import {html} from './lit-html.js';
 import {ago, clock, count, plural, who} from './format.js';
 import {sign} from './signs.js';
 
-const SIGNS = {rejected: 'left', outdated: 'suspect', candidate: 'alive', applied: 'alive'};
+const WORDS = {outdated: 'outdated, last change', needs_restart: 'needs a restart, received'};
+const SIGNS = {rejected: 'left', needs_restart: 'suspect', outdated: 'suspect', candidate: 'alive', applied: 'alive'};
 const HIDDEN = 'The reason is hidden, because it may quote a purged version, or documents that you may not read.';
 
 const row = each => html`
   <li>
     <span>${sign(SIGNS[each.state])}<bdi>${each.instance}</bdi></span>
     <span>${each.applied ? `Version ${count(each.applied.version)}` : 'No version'}</span>
-    <span title=${clock(each.since)}>${each.state === 'outdated' ? 'outdated, last change' : each.state} ${ago(each.since)}</span>
+    <span title=${clock(each.since)}>${WORDS[each.state] ?? each.state} ${ago(each.since)}</span>
     <span class="soft" title=${each.principal}>${who(each.principal)}</span>
     ${each.rejected ? html`<p>Rejected version ${count(each.rejected.version)}. <bdi>${each.reasonHidden ? HIDDEN : each.reason}</bdi></p>` : ''}
   </li>`;

@@ -54,7 +54,7 @@ const PHRASES = {
   BalanceShards: ({name, kind}) => kind === 'shard' && `rebalanced ${name}`,
   Campaign: ({name, before, after}) => (after?.leaderId && after.leaderId !== before?.leaderId ? `acquired ${name} for ${after.leaderId}` : `asked for ${name}`),
   ReleaseConfig: ({name}) => `planned a release of ${name}`,
-  AdvanceConfigRelease: ({name}) => `began a step in the release of ${name}`,
+  AdvanceConfigRelease: ({name}) => `updated the steps and instances of the release of ${name}`,
   PromoteConfig: ({name}) => `promoted the candidate of ${name}`,
   AbortConfigRelease: ({name}) => `aborted the release of ${name}`,
   EndConfigRelease: ({name, after}) => `${after?.release?.state ?? 'ended'} the release of ${name}`,

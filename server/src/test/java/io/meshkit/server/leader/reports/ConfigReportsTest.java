@@ -192,7 +192,8 @@ class ConfigReportsTest {
     }
 
     @Test
-    void invalidReport_isRefused() {
+    void invalidReport_isRefused_butNotForALabel() {
+        send(admin, report("a").putLabels("note", "x".repeat(2_000)));
         assertFails(() -> send(admin, report("a").setReason("x".repeat(501))), ErrorCode.LIMIT_EXCEEDED);
         assertFails(() -> send(admin, report("a").setInstance("x".repeat(129))), ErrorCode.LIMIT_EXCEEDED);
         assertFails(() -> send(admin, report("a").setInstance(" ")), ErrorCode.INVALID_REQUEST);

@@ -2,250 +2,180 @@ package io.meshkit.server.leader.reports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.Message;
-import io.meshkit.api.ConfigReleases;
-import io.meshkit.domain.Applied;
-import io.meshkit.domain.Commands;
-import io.meshkit.domain.LogPosition;
-import io.meshkit.domain.RegistryStateMachine;
-import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.rpc.Caller;
-import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
-import io.meshkit.storage.OrderedStore;
-import io.meshkit.storage.memory.MemoryStore;
-import io.meshkit.v1.Binding;
-import io.meshkit.v1.Command;
-import io.meshkit.v1.ConfigRelease;
+import io.meshkit.server.leader.reports.SimulatedInstance.Harm;
+import io.meshkit.v1.ConfigReleaseInstance;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigReleaseState;
-import io.meshkit.v1.ConfigReport;
-import io.meshkit.v1.ConfigText;
-import io.meshkit.v1.ConfigVersionId;
-import io.meshkit.v1.Credential;
-import io.meshkit.v1.LogEntry;
-import io.meshkit.v1.PutConfigRequest;
-import io.meshkit.v1.RaiseFeatureLevelRequest;
-import io.meshkit.v1.ReleaseConfigRequest;
-import io.meshkit.v1.SeedAccessRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The leader's decisions, with the real state machine and 20 instances that report on a simulated clock. */
+/** The leader's decisions in single situations. {@link ReleaseProperties} combines them. */
 class ReleasesTest {
     private static final long WAIT_MS = 120_000;
-    private static final List<String> INSTANCES =
-            IntStream.range(0, 20).mapToObj(i -> "app-" + i).toList();
 
-    private final OrderedStore store = MemoryStore.create(RegistryStateMachine.TABLES);
-    private final RegistryStateMachine machine = new RegistryStateMachine();
-    private final Set<String> running = new TreeSet<>(INSTANCES);
-    private final Map<String, Long> candidateSinceMs = new TreeMap<>();
-    private long nowMs;
-    private long index;
-    private ReportStore reports;
-    private Releases releases;
+    private final SimulatedFleet fleet = new SimulatedFleet(FeatureLevel.NEWEST, true);
 
-    /** Changes the report of an instance that the candidate is meant for. */
-    private UnaryOperator<ConfigReport.Builder> withCandidate = report -> report.setApplied(candidate());
-
-    @BeforeEach
-    void start() {
-        apply(RaiseFeatureLevelRequest.newBuilder()
-                .setLevel(FeatureLevel.NEWEST)
-                .build());
-        apply(SeedAccessRequest.newBuilder()
-                .addBindings(Binding.newBuilder().setPrincipal("root").setRole("mesh.admin"))
-                .build());
-        apply(PutConfigRequest.newBuilder()
-                .setName("app")
-                .setText(ConfigText.newBuilder().setContent("old"))
-                .build());
-        electLeader();
-    }
-
-    private void electLeader() {
-        reports = new ReportStore(1 << 20, () -> nowMs);
-        releases = new Releases(reports, () -> nowMs);
-    }
-
-    private void apply(Message request) {
-        Command command = RpcRule.of(request) == null
-                ? Commands.wrapAsSystem(request, "meshkit:upkeep")
-                : Commands.wrap(
-                        request,
-                        new Caller(
-                                "root",
-                                Credential.newBuilder().setMethod("test").build()));
-        LogEntry entry = LogEntry.newBuilder()
-                .setFormat(RegistryStateMachine.LOG_FORMAT)
-                .addCommands(Commands.withRequestId(command, "r" + ++index))
-                .build();
-        Applied applied = machine.apply(store, entry, new LogPosition(1, index));
-        assertThat(applied.outcomes().getFirst().getRejection().getMessage()).isEmpty();
-        store.write(applied.batch());
+    private void add(int count) {
+        IntStream.range(0, count).forEach(_ -> fleet.add(SimulatedFleet.PRIMARY));
     }
 
     private void begin(ConfigReleasePlan.Builder plan) {
-        apply(ReleaseConfigRequest.newBuilder()
-                .setName("app")
-                .setText(ConfigText.newBuilder().setContent("new"))
-                .setPlan(plan.setWait(Times.duration(WAIT_MS)))
-                .build());
+        fleet.run(ReportStore.INTERVAL_MS);
+        fleet.begin(plan.setWait(Times.duration(WAIT_MS)));
     }
 
-    private void beginInSteps() {
-        begin(ConfigReleasePlan.newBuilder().addAllPercentages(List.of(5, 25, 100)));
+    private static ConfigReleasePlan.Builder steps(Integer... percentages) {
+        return ConfigReleasePlan.newBuilder().addAllPercentages(List.of(percentages));
     }
 
-    private ConfigRelease release() {
-        return ConfigKind.find(store, "app").getRelease();
+    private void assertEnded(ConfigReleaseState state, String reason) {
+        assertThat(fleet.release().getOutcome()).contains(reason);
+        assertThat(fleet.release().getState()).isEqualTo(state);
     }
 
-    private ConfigVersionId candidate() {
-        return ReportedVersions.idOf(release().getCandidate());
+    private void assertPromoted() {
+        fleet.run(10 * WAIT_MS);
+        assertEnded(ConfigReleaseState.CONFIG_RELEASE_STATE_PROMOTED, "all steps have passed");
     }
 
-    private static ConfigReport.Builder reportOf(String instance) {
-        return ConfigReport.newBuilder()
-                .setName("app")
-                .setInstance(instance)
-                .putLabels("zone", instance.substring(instance.length() - 1));
-    }
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void goodCandidate_reachesExactShares_andWaitsAfterEach(boolean areOfRelease7) {
+        add(20);
+        fleet.instances.forEach(instance -> instance.isOfRelease7 = areOfRelease7);
+        begin(steps(5, 25, 100));
 
-    private void run(long ms) {
-        for (long end = nowMs + ms; nowMs < end && ConfigReleases.isRunning(release()); nowMs += 1_000) {
-            for (String instance : running) {
-                ConfigReport.Builder report = reportOf(instance)
-                        .setAcceptsCandidates(true)
-                        .setApplied(ReportedVersions.idOf(release().getCurrent()));
-                if (ConfigReleases.selects(release(), instance, report.getLabelsMap())) {
-                    withCandidate
-                            .apply(report)
-                            .setAge(Times.duration(nowMs - candidateSinceMs.computeIfAbsent(instance, _ -> nowMs)));
-                }
-                reports.put("team", List.of(report.build()), nowMs);
-            }
-            releases.nextStep(store).ifPresent(this::apply);
-        }
-    }
-
-    private String stopCleanly() {
-        String instance = candidateSinceMs.keySet().iterator().next();
-        running.remove(instance);
-        candidateSinceMs.remove(instance);
-        reports.put("team", List.of(reportOf(instance).build()), nowMs);
-        return instance;
-    }
-
-    private void assertAborted(String reason) {
-        assertThat(release().getState()).isEqualTo(ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED);
-        assertThat(release().getOutcome()).contains(reason);
-        assertThat(release().getPercentage()).isEqualTo(5);
-    }
-
-    @Test
-    void goodCandidate_reachesExactShares_waitsAfterEach_andIsPromoted() {
-        beginInSteps();
-        run(ReportStore.INTERVAL_MS);
-        assertThat(candidateSinceMs)
-                .as("before all instances can have reported")
-                .isEmpty();
         List<Integer> reached = new ArrayList<>();
         for (int step = 0; step < 3; step++) {
-            run(WAIT_MS - 20_000);
-            reached.add(candidateSinceMs.size());
-            assertThat(candidateSinceMs.keySet())
-                    .allMatch(instance -> ConfigReleases.selects(release(), instance, Map.of()));
-            run(25_000);
+            fleet.run(WAIT_MS - 20_000);
+            reached.add(fleet.withCandidate().size());
+            fleet.run(40_000);
         }
 
         assertThat(reached).containsExactly(1, 5, 20);
-        assertThat(release().getState()).isEqualTo(ConfigReleaseState.CONFIG_RELEASE_STATE_PROMOTED);
+        assertPromoted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "REJECTED,rejected the candidate",
+        "CRASHES_AT_ONCE,crashed",
+        "CRASHES_LATER,crashed",
+        "FREEZES,stopped reporting",
+        "HANGS,has not confirmed",
+        "PEER_IS_NOT_READY,became unhealthy",
+        "CHECK_FAILS,became unhealthy"
+    })
+    void harmInAnotherRegion_aborts_andNamesTheInstance(Harm harm, String reason) {
+        add(3);
+        SimulatedInstance remote = fleet.add(SimulatedFleet.FOLLOWER);
+        remote.harm = harm;
+        if (harm == Harm.PEER_IS_NOT_READY) {
+            fleet.registerPeer(remote.name);
+        }
+        begin(steps(100));
+        fleet.run(10 * WAIT_MS);
+
+        assertEnded(ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED, reason);
+        assertThat(fleet.release().getOutcome()).contains("instance app-3 in us");
+        assertThat(fleet.release().getEndedBy()).isEqualTo("meshkit:upkeep");
     }
 
     @Test
-    void rejection_abortsAtOnce() {
-        withCandidate = report -> report.setRejected(candidate());
-        beginInSteps();
-        run(ReportStore.INTERVAL_MS + 2_000);
+    void scalingUp_keepsTheShare_andACanaryThatLeavesIsReplaced() {
+        add(2);
+        begin(steps(5));
+        fleet.run(20_000);
+        SimulatedInstance canary = fleet.withCandidate().getFirst();
 
-        assertAborted("rejected the candidate");
-        assertThat(candidateSinceMs).hasSize(1);
+        add(38);
+        fleet.run(20_000);
+        assertThat(fleet.withCandidate()).hasSize(2).contains(canary);
+
+        canary.stop(100 * WAIT_MS);
+        fleet.run(WAIT_MS);
+        assertThat(fleet.withCandidate()).hasSize(2);
+        assertThat(fleet.release().getInstances(0))
+                .matches(first -> first.getName().equals(canary.name) && first.hasLeftAt());
     }
 
     @Test
-    void crash_aborts() {
-        beginInSteps();
-        run(60_000);
-        running.removeAll(candidateSinceMs.keySet());
-        run(25_000);
+    void crashDuringAnElection_aborts_althoughTheInstanceIsBack() {
+        add(5);
+        begin(steps(5, 100));
+        fleet.run(20_000);
 
-        assertAborted("stopped reporting");
+        fleet.withCandidate().getFirst().kill(2_000);
+        fleet.elect(SimulatedFleet.PRIMARY);
+        fleet.run(10 * WAIT_MS);
+
+        assertEnded(ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED, "was not seen to stop cleanly");
     }
 
     @Test
-    void crashDuringAChangeOfLeader_aborts() {
-        beginInSteps();
-        run(60_000);
-        running.removeAll(candidateSinceMs.keySet());
-        electLeader();
-        run(10 * WAIT_MS);
+    void instanceThatWasSickBefore_isChosenLast_andAbortsNothing() {
+        add(4);
+        fleet.instances.subList(0, 3).forEach(instance -> instance.isSick = true);
+        begin(steps(25, 100));
+        fleet.run(20_000);
 
-        assertAborted("1 of the 1 instances that received the candidate went down");
+        assertThat(fleet.withCandidate()).containsExactly(fleet.instances.getLast());
+        assertPromoted();
     }
 
     @Test
-    void cleanRestart_onlyRepeatsTheWait_unlessTheInstanceStaysAway() {
-        beginInSteps();
-        run(WAIT_MS);
-        String instance = stopCleanly();
-        run(ReleaseStep.RESTART_MS - 5_000);
-        running.add(instance);
-        run(WAIT_MS - 5_000);
+    void instanceThatNeedsARestart_passesOnlyAfterIt() {
+        fleet.add(SimulatedFleet.PRIMARY).needsRestart = true;
+        begin(steps(100).setProgressDeadline(Times.duration(0)));
+        fleet.run(20 * WAIT_MS);
+        assertThat(fleet.progress()).contains("app-0 in eu needs a restart");
 
-        assertThat(candidateSinceMs).containsOnlyKeys(instance);
-        assertThat(ConfigReleases.isRunning(release())).isTrue();
-        stopCleanly();
-        run(ReleaseStep.RESTART_MS + 1_000);
-        assertAborted("went down");
+        fleet.instances.getFirst().stop(20_000);
+        assertPromoted();
     }
 
     @Test
-    void stepThatNobodyConfirms_neverPasses() {
-        withCandidate = report -> report;
-        beginInSteps();
-        run(10 * WAIT_MS);
+    void regionThatDoesNotAnswer_holdsTheStep_untilTheDeadline() {
+        add(2);
+        begin(steps(100));
+        fleet.run(20_000);
+        fleet.isPartitioned = true;
+        fleet.run(10 * WAIT_MS);
 
-        assertThat(release().getPercentage()).isEqualTo(5);
-        assertThat(releases.progress("app")).contains("waits for 1 of its 1 instances");
+        assertEnded(ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED, "region us has not sent the reports");
     }
 
     @Test
-    void withoutInstances_noStepBegins() {
-        running.clear();
-        beginInSteps();
-        run(10 * WAIT_MS);
+    void largeFleetThatKeepsGrowing_finishes_withABoundedHistory() {
+        add(400);
+        begin(steps(5, 25, 100));
+        for (int i = 0; i < 60 && !fleet.hasEnded(); i++) {
+            add(1);
+            fleet.run(20_000);
+        }
 
-        assertThat(release().getThreshold()).isZero();
-        assertThat(releases.progress("app")).contains("no running instance");
+        assertEnded(ConfigReleaseState.CONFIG_RELEASE_STATE_PROMOTED, "all steps have passed");
+        assertThat(fleet.release().getInstancesList())
+                .hasSizeBetween(120, 125)
+                .allMatch(ConfigReleaseInstance::hasReceivedAt);
     }
 
     @Test
     void namesAndLabels_selectTheFirstStep_whichHoldsIfItIsTheLast() {
+        add(20);
         begin(ConfigReleasePlan.newBuilder().addInstances("app-3").putLabels("zone", "7"));
-        run(10 * WAIT_MS);
+        fleet.run(20 * WAIT_MS);
 
-        assertThat(candidateSinceMs).containsOnlyKeys("app-3", "app-7", "app-17");
-        assertThat(releases.progress("app")).contains("This is the last step");
+        assertThat(fleet.withCandidate())
+                .extracting(instance -> instance.name)
+                .containsExactly("app-3", "app-7", "app-17");
+        assertThat(fleet.progress()).contains("This is the last step");
     }
 }

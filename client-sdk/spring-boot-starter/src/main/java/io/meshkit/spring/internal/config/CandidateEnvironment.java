@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -105,10 +106,12 @@ public final class CandidateEnvironment {
      *
      * @throws RuntimeException if the application rejects the values; the old ones then remain in place
      */
-    public Set<String> apply() {
+    public Set<String> apply(RefreshState state) {
         wrapForJasypt();
         List<PropertySource<?>> newSources = sources(candidate);
-        Set<String> keys = changedKeys(values(oldSources), values(newSources));
+        Map<String, String> oldValues = values(oldSources);
+        Map<String, String> newValues = values(newSources);
+        Set<String> keys = changedKeys(oldValues, newValues);
         if (keys.isEmpty()) {
             switchSources(oldSources, newSources);
             return keys;
@@ -121,8 +124,11 @@ public final class CandidateEnvironment {
         ValueCheck.check(context, candidate, refreshScopedBeans());
         // Saves the beans' current values for the rollback.
         BeanSnapshot snapshot = new BeanSnapshot(context, keys);
+        state.removedKeys.saveOriginals(missingIn(oldValues, keys));
         switchSources(oldSources, newSources);
+        Set<String> notReset;
         try {
+            notReset = state.removedKeys.reset(missingIn(newValues, keys));
             rebind(keys);
         } catch (RuntimeException rejection) {
             // The application's own code has refused a value.
@@ -135,8 +141,7 @@ public final class CandidateEnvironment {
             }
             throw rejection;
         }
-        // Constructor-bound beans cannot be rebound, so warn that their changes need a restart.
-        ConstructorBoundBeans.warnAbout(context, keys);
+        state.onApplied(keys, oldValues, newValues, notReset);
         return keys;
     }
 
@@ -218,6 +223,10 @@ public final class CandidateEnvironment {
             }
         }
         return values;
+    }
+
+    private static Set<String> missingIn(Map<String, String> values, Set<String> keys) {
+        return keys.stream().filter(key -> !values.containsKey(key)).collect(Collectors.toSet());
     }
 
     private static Set<String> changedKeys(Map<String, String> oldValues, Map<String, String> newValues) {

@@ -3,8 +3,12 @@ package io.meshkit.spring.internal.config;
 import java.lang.reflect.Executable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.QualifierAnnotationAutowireCandidateResolver;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.beans.factory.support.AutowireCandidateResolver;
@@ -45,6 +49,19 @@ final class ValueCheck {
                             failure);
                 }
             }
+        }
+    }
+
+    /** Returns the texts of the bean's {@code @Value}s. */
+    static Stream<String> expressionsOf(ConfigurableListableBeanFactory beans, String name) {
+        try {
+            return injectionPoints(beans, name).stream()
+                    .map(ANNOTATIONS::getSuggestedValue)
+                    .filter(Objects::nonNull)
+                    .map(String::valueOf);
+        } catch (IllegalStateException missingClass) {
+            // A library's bean may have members whose types are optional dependencies.
+            return Stream.empty();
         }
     }
 
@@ -92,7 +109,11 @@ final class ValueCheck {
         if (type != null) {
             Class<?> userClass = ClassUtils.getUserClass(type);
             executables.addAll(List.of(userClass.getDeclaredConstructors()));
-            ReflectionUtils.doWithMethods(userClass, executables::add, ReflectionUtils.USER_DECLARED_METHODS);
+            ReflectionUtils.doWithMethods(
+                    userClass,
+                    executables::add,
+                    ReflectionUtils.USER_DECLARED_METHODS.and(method ->
+                            method.isAnnotationPresent(Autowired.class) || method.isAnnotationPresent(Value.class)));
             ReflectionUtils.doWithFields(userClass, field -> points.add(new DependencyDescriptor(field, true)));
         }
         for (Executable executable : executables) {

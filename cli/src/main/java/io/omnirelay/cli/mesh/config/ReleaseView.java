@@ -1,0 +1,76 @@
+package io.omnirelay.cli.mesh.config;
+
+import io.meshkit.api.ConfigReleases;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.rpc.Caller;
+import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigReleaseInstance;
+import io.meshkit.v1.ConfigReleaseState;
+import io.meshkit.v1.ConfigVersion;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.Visible;
+import java.util.Comparator;
+import java.util.List;
+
+/** Prints the history of one release: who has started and ended it, and which instances had the candidate when. */
+final class ReleaseView {
+    private ReleaseView() {}
+
+    static void print(String name, ConfigVersion version, Streams streams) {
+        ConfigRelease release = version.getRelease();
+        if (!version.hasRelease()) {
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "version " + version.getVersion() + " of config " + name + " has no history of a release",
+                    "It was written directly, or released before the upgrade was finalized. "
+                            + Documents.historyHint(name));
+        }
+        if (streams.headers() && streams.rows() != Streams.Rows.NAMES) {
+            streams.out().println(StatusView.describe(release));
+            streams.out()
+                    .println(Visible.escapeLine("Started at " + Names.format(version.getUpdatedAt()) + " by "
+                            + version.getUpdatedBy() + "."));
+            if (release.hasEndedAt()) {
+                streams.out()
+                        .println(Visible.escapeLine("Ended at " + Names.format(release.getEndedAt()) + " by "
+                                + (Caller.isReserved(release.getEndedBy()) ? "the registry" : release.getEndedBy())
+                                + "."));
+            }
+        }
+        List<ConfigReleaseInstance> named = release.getInstancesList().stream()
+                .filter(instance -> !instance.getName().isEmpty())
+                .sorted(Comparator.comparingInt(ConfigReleaseInstance::getPercentage))
+                .toList();
+        if (!named.isEmpty()) {
+            table(release).print(named, streams);
+        }
+        long omitted = release.getReached()
+                - named.stream()
+                        .filter(instance -> !ConfigReleases.hasLeft(instance))
+                        .count();
+        if (omitted > 0) {
+            streams.flush();
+            streams.note(omitted + " more instances had the candidate; the history names the first 50 of each step");
+        }
+    }
+
+    private static Table<ConfigReleaseInstance> table(ConfigRelease release) {
+        boolean isAborted = release.getState() == ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED;
+        return Table.<ConfigReleaseInstance>builder()
+                .name("INSTANCE", ConfigReleaseInstance::getName)
+                .text("REGION", ConfigReleaseInstance::getRegion)
+                .important(
+                        "STEP", instance -> instance.getPercentage() == 0 ? "named" : instance.getPercentage() + " %")
+                .state("STATE", instance -> Names.format(instance.getState()))
+                .text("RECEIVED", instance -> instance.hasReceivedAt() ? Names.format(instance.getReceivedAt()) : "")
+                .text(
+                        "LEFT",
+                        instance -> instance.hasLeftAt()
+                                ? Names.format(instance.getLeftAt())
+                                : isAborted ? Names.format(release.getEndedAt()) : "")
+                .build();
+    }
+}
