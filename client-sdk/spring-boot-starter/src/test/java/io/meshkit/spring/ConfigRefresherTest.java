@@ -81,10 +81,6 @@ class ConfigRefresherTest {
             this.name = name;
         }
 
-        public int getDiscount() {
-            return discount;
-        }
-
         public void setDiscount(int discount) {
             this.discount = discount;
         }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.PropertyAccessor;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.CollectionFactory;
@@ -70,15 +71,24 @@ record BeanProperty(ConfigurationPropertyName name, Object owner, Object member)
         return owner instanceof Map;
     }
 
+    boolean isReadable() {
+        return isMapEntry() || reader().isReadableProperty(member.toString());
+    }
+
     Optional<Object> value() {
         try {
             return Optional.ofNullable(
-                    owner instanceof Map<?, ?> map
-                            ? map.get(member)
-                            : wrap(owner).getPropertyValue(member.toString()));
+                    owner instanceof Map<?, ?> map ? map.get(member) : reader().getPropertyValue(member.toString()));
         } catch (BeansException unreadable) {
             return Optional.empty();
         }
+    }
+
+    /** The binder needs only a setter, so a property without a getter is read from its field. */
+    private PropertyAccessor reader() {
+        return wrap(owner).isReadableProperty(member.toString())
+                ? wrap(owner)
+                : PropertyAccessorFactory.forDirectFieldAccess(owner);
     }
 
     /** The binder changes a collection in place, so that is copied. */

@@ -122,8 +122,6 @@ public final class CandidateEnvironment {
         // Tries the new values on throwaway @ConfigurationProperties beans, and resolves @Value expressions.
         BindingCheck.check(context, candidate.getPropertySources());
         ValueCheck.check(context, candidate, refreshScopedBeans());
-        // Saves the beans' current values for the rollback.
-        BeanSnapshot snapshot = new BeanSnapshot(context, keys);
         state.removedKeys.saveOriginals(missingIn(oldValues, keys));
         switchSources(oldSources, newSources);
         Set<String> notReset;
@@ -133,7 +131,7 @@ public final class CandidateEnvironment {
         } catch (RuntimeException rejection) {
             // The application's own code has refused a value.
             switchSources(newSources, oldSources);
-            snapshot.restore();
+            var unused = state.removedKeys.reset(missingIn(oldValues, keys));
             try {
                 rebind(keys);
             } catch (RuntimeException e) {

@@ -41,7 +41,7 @@ final class RemovedKeys {
     void saveOriginals(Set<String> addedKeys) {
         forEachBean(addedKeys, (bean, key) -> {
             for (BeanProperty property : BeanProperty.pathTo(key, bean.getInstance(), prefixOf(bean))) {
-                if (!isSet(property.name())) {
+                if (property.isReadable() && !isSet(property.name())) {
                     originals.putIfAbsent(new Slot(bean.getName(), property.name()), property.copyOfValue());
                 }
             }
@@ -97,7 +97,7 @@ final class RemovedKeys {
                 .filter(constructor -> constructor.getParameterCount() == 0)
                 .flatMap(constructor ->
                         BeanProperty.pathTo(key, BeanUtils.instantiateClass(constructor), prefixOf(bean)).stream())
-                .filter(candidate -> candidate.name().equals(property.name()))
+                .filter(candidate -> candidate.isReadable() && candidate.name().equals(property.name()))
                 .findFirst();
     }
 
