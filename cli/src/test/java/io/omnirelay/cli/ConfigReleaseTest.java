@@ -135,7 +135,7 @@ class ConfigReleaseTest extends GrantedCredentials {
             });
             write("release slow --instance " + InstanceIdentity.processName(), "port: 2\n");
             Await.until(() -> live.get().port() == 2
-                    && ok("config history slow --release 2").contains("chosen"));
+                    && ok("config history slow --release 2").contains(InstanceIdentity.processName()));
             assertThat(ok("config status slow")).contains("and 0 the candidate");
 
             listener.completeExceptionally(new IllegalStateException());
@@ -177,7 +177,12 @@ class ConfigReleaseTest extends GrantedCredentials {
         assertThat(operator.config().get("planned").getRelease().getPlan().getPercentagesList())
                 .containsExactly(10, 100);
 
+        Files.writeString(state.resolve("reverted.yaml"), file.formatted(1).replace("c1", "c2"));
+        assertThat(run("apply @reverted.yaml --set planned").toString()).contains("is being released");
+        assertThat(run("apply @reverted.yaml").toString()).contains("is being released");
+
         ok("config abort planned");
+        write("put planned", "a: 0");
         assertThat(run("apply @planned.yaml").toString()).contains("was aborted", "--override");
         Files.writeString(state.resolve("planned.yaml"), file.formatted(3));
         ok("apply @planned.yaml");

@@ -110,7 +110,8 @@ public final class ConfigReporter implements BackgroundTask, AutoCloseable {
             boolean usesCandidate = reports.values().stream()
                     .anyMatch(
                             report -> releases.containsValue(report.getApplied().getRevision()));
-            template.setUnhealthy(!isHealthy).setUnhealthyBefore(!isHealthy && !usesCandidate);
+            // A check that fails before any version is applied says nothing about the current one.
+            template.setUnhealthy(!isHealthy).setUnhealthyBefore(!isHealthy && !usesCandidate && !reports.isEmpty());
             reports.values().forEach(this::send);
         }
     }

@@ -72,11 +72,12 @@ public final class ConfigAdapter extends RecordAdapter {
         if (stored.getName().isEmpty()) {
             return config.build();
         }
-        if (isForRelease(config) && !hasSameContent(config, stored)) {
-            if (!hasCandidate(stored) || !hasSameContent(config, ConfigReleases.candidate(stored))) {
+        if (isForRelease(config)) {
+            // The registry refuses this during the release of other content, which would otherwise outlive a revert of
+            // the file.
+            if (!hasSameContent(config, hasCandidate(stored) ? ConfigReleases.candidate(stored) : stored)) {
                 return config.build();
             }
-            // This content is being released already.
             config.clearText()
                     .clearDocument()
                     .mergeFrom(stored.toBuilder().clearMeta().build());
@@ -139,8 +140,8 @@ public final class ConfigAdapter extends RecordAdapter {
     }
 
     @Override
-    public String noteOnUpdate(Message desired) {
-        return isForRelease((ConfigDocument) desired) ? "is released step by step, by its plan" : "";
+    public boolean isGradual(Message desired) {
+        return isForRelease((ConfigDocument) desired);
     }
 
     /** Returns a request that writes the document's content, without its labels. */

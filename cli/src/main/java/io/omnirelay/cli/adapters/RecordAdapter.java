@@ -207,9 +207,9 @@ public class RecordAdapter {
         return createRequest(desired);
     }
 
-    /** Returns words that follow the record's name in a diff, if the update does not take effect at once. */
-    public String noteOnUpdate(Message desired) {
-        return "";
+    /** Returns true if the update starts a gradual release, instead of taking effect at once. */
+    public boolean isGradual(Message desired) {
+        return false;
     }
 
     /** Returns the state changes to send at once, because later records of the file may depend on them. */

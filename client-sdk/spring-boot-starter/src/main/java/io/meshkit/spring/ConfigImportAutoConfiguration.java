@@ -91,11 +91,7 @@ class ConfigImportAutoConfiguration {
                 .ifAvailable(client -> reporter = client.config()
                         .reporter(instance.name(), instance.labels())
                         .healthCheck(this::isHealthy));
-        context.getBeanProvider(MeshKitRegistration.class)
-                .ifUnique(registration -> registration
-                        .peer()
-                        .ifPresent(peer -> Optional.ofNullable(reporter)
-                                .ifPresent(activeReporter -> activeReporter.peer(peer.getId()))));
+
         documents.forEach(imported -> onDocumentApplied(imported, false));
         if (ClassUtils.isPresent(SPRING_CLOUD, context.getClassLoader())) {
             enableRefresh(new ConfigRefresher(context, event.getSpringApplication()));
@@ -139,6 +135,12 @@ class ConfigImportAutoConfiguration {
 
     /** Says whether the application is ready and live, and with the actuator, whether its health is up. */
     private boolean isHealthy() {
+        // The application registers only after it is ready, or never.
+        context.getBeanProvider(MeshKitRegistration.class)
+                .ifUnique(registration -> registration
+                        .current()
+                        .flatMap(_ -> registration.peer())
+                        .ifPresent(peer -> Objects.requireNonNull(reporter).peer(peer.getId())));
         ApplicationAvailability availability =
                 context.getBeanProvider(ApplicationAvailability.class).getIfUnique();
         return (availability == null

@@ -15,6 +15,8 @@ final class ImportChanges {
     private static final Map<Outcome, String> MARKS =
             Map.of(Outcome.CREATED, "+ ", Outcome.CHANGED, "~ ", Outcome.REMOVED, "- ");
 
+    private static final String GRADUAL = "is released step by step, by its plan";
+
     private ImportChanges() {}
 
     /** Returns true if the record was, or would be, created, changed or removed. */
@@ -28,7 +30,7 @@ final class ImportChanges {
         text.append(result.noun())
                 .append(' ')
                 .append(result.name())
-                .append(result.note().isEmpty() ? "" : " " + result.note())
+                .append(result.isGradual() ? " " + GRADUAL : "")
                 .append('\n');
         result.differences().get().forEach(difference -> text.append(difference.toText()));
         return text.toString();
@@ -50,7 +52,7 @@ final class ImportChanges {
         return JsonWriter.singleLine(Mapping.of("kind", result.noun())
                 .with("name", result.name())
                 .with("change", result.outcome().jsonKey())
-                .withUnlessEmpty("note", result.note())
+                .withUnlessEmpty("note", result.isGradual() ? GRADUAL : "")
                 .with(
                         "fields",
                         result.differences().get().stream()

@@ -117,8 +117,11 @@ record Documents(MeshCommand mesh, Session session) {
                         .build(),
                 flags.options());
         ConfigDocument record = response.getConfig();
-        printRelease(response);
-        if (ConfigReleases.isRunning(record.getRelease())) {
+        if (!ConfigReleases.isRunning(record.getRelease())) {
+            // The content is current already, so how an earlier release has ended does not matter.
+            mesh.print(response, () -> printOutcome(response, false));
+        } else {
+            printRelease(response);
             printPreview(record, ConfigReleases.candidate(record), flags.options());
             if (!flags.changesNothing()) {
                 mesh.streams()
@@ -132,22 +135,22 @@ record Documents(MeshCommand mesh, Session session) {
 
     /** Prints the result of a command that changes a release. */
     void printRelease(ConfigMutationResponse response) {
+        mesh.print(response, () -> printOutcome(response, response.getConfig().hasRelease()));
+    }
+
+    private void printOutcome(ConfigMutationResponse response, boolean withRelease) {
         ConfigDocument record = response.getConfig();
-        mesh.print(response, () -> {
-            Streams streams = mesh.streams();
-            if (streams.rows() == Streams.Rows.NAMES) {
-                mesh.printDetails(record);
-                return;
-            }
-            MutationResult result = response.getResult();
-            streams.out().println("config " + record.getName() + ": " + MeshCommand.outcome("changed", result));
-            MeshCommand.printRequirements(result, streams);
-            if (record.hasRelease()
-                    && !result.getDryRun()
-                    && result.getApprovalId().isEmpty()) {
-                streams.out().println(StatusView.describe(record.getRelease()));
-            }
-        });
+        Streams streams = mesh.streams();
+        if (streams.rows() == Streams.Rows.NAMES) {
+            mesh.printDetails(record);
+            return;
+        }
+        MutationResult result = response.getResult();
+        streams.out().println("config " + record.getName() + ": " + MeshCommand.outcome("changed", result));
+        MeshCommand.printRequirements(result, streams);
+        if (withRelease && !result.getDryRun() && result.getApprovalId().isEmpty()) {
+            streams.out().println(StatusView.describe(record.getRelease()));
+        }
     }
 
     private void printPreview(@Nullable ConfigDocument existing, ConfigDocument newDocument, MutationOptions options) {

@@ -1,7 +1,6 @@
 package io.omnirelay.cli.mesh.config;
 
 import io.meshkit.api.ConfigReleases;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
@@ -83,9 +82,7 @@ public final class ReleaseCommand implements Callable<Integer> {
             } else if (follows && !plan.isGiven() && record.hasRelease()) {
                 new ReleaseFollower(documents, record).awaitPromotion();
             } else if (follows && !plan.isGiven()) {
-                throw RegistryException.precondition(
-                        "config " + name + " has had no release since it was last written",
-                        "To start one, add --file.");
+                config.mesh.streams().note("config " + name + " has no release to follow");
             } else {
                 throw OptionValues.missing(
                         "--file", "the new version, or options that change the plan of a running release");

@@ -43,8 +43,8 @@ final class ReleaseFollower {
                             + (ended.get().getOutcome().isEmpty()
                                     ? ""
                                     : ": " + ended.get().getOutcome()),
-                    "To see its instances, run: omnirelay mesh config history " + ShellWord.quote(name) + " --release "
-                            + candidate.getVersion());
+                    "Check with config status whether an instance needs a restart to go back. To see who had the candidate, run: omnirelay mesh config history "
+                            + ShellWord.quote(name) + " --release " + candidate.getVersion());
         }
         show(StatusView.describe(ended.get()));
     }
@@ -89,8 +89,8 @@ final class ReleaseFollower {
     private void show(String line) {
         if (!line.equals(lastLine)) {
             lastLine = line;
-            documents.mesh().streams().flush();
             documents.mesh().streams().err().println(Visible.escapeLine(line));
+            documents.mesh().streams().flush();
         }
     }
 }

@@ -25,8 +25,10 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -198,8 +200,14 @@ public final class SyncCommand implements Callable<Integer> {
                     name,
                     "CONFIG_FILE",
                     OutputFile.resolveLinks(outputFile).toString());
-            reporter.healthCheck(
-                    () -> ShellCommand.run(command, variables, timeout).isEmpty());
+            AtomicBoolean wasHealthy = new AtomicBoolean(true);
+            reporter.healthCheck(() -> {
+                Optional<String> failure = ShellCommand.run(command, variables, timeout);
+                if (wasHealthy.getAndSet(failure.isEmpty()) != failure.isEmpty()) {
+                    config.mesh.streams().note("--health " + failure.orElse("succeeds again"));
+                }
+                return failure.isEmpty();
+            });
         }
     }
 

@@ -85,6 +85,9 @@ public final class ApplyRules extends WriteRules {
         Message record = FieldOwners.withSet(fileRecord, setFor(adapter, fileRecord, current, recordOwner));
         Message normalized = adapter.normalized(record, current, autoBalancedNamespaces);
 
+        if (adapter.isGradual(normalized) && recordOwner == Owner.FILE) {
+            return new Target(normalized, List.of(), false);
+        }
         if (record.equals(current)) {
             return new Target(current, List.of(), recordOwner != Owner.FILE);
         }

@@ -132,7 +132,7 @@ record Change(
                 null,
                 this::differences,
                 kept,
-                stored == null || desired == null ? "" : kind.noteOnUpdate(desired.get()));
+                stored != null && desired != null && kind.isGradual(desired.get()));
     }
 
     ImportResult failed(ErrorDetail error) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the error if the outcome is FAILED, and otherwise null
  * @param differences computes the fields that are changed, or those that a new record has
  * @param kept the differences that an apply leaves, because the file does not own them
- * @param note says how the change takes effect; empty if it does so at once
+ * @param isGradual true if the change starts a release, instead of taking effect at once
  */
 public record ImportResult(
         RecordAdapter kind,
@@ -24,7 +24,7 @@ public record ImportResult(
         @Nullable ErrorDetail failure,
         Supplier<List<Difference>> differences,
         List<Kept> kept,
-        String note) {
+        boolean isGradual) {
 
     /** What can happen to a record. */
     public enum Outcome {
@@ -51,7 +51,7 @@ public record ImportResult(
     }
 
     static ImportResult failed(RecordAdapter kind, String name, ErrorDetail error) {
-        return new ImportResult(kind, name, Outcome.FAILED, error, List::of, List.of(), "");
+        return new ImportResult(kind, name, Outcome.FAILED, error, List::of, List.of(), false);
     }
 
     boolean hasCode(ErrorCode code) {

@@ -134,7 +134,7 @@ public final class Planner {
     }
 
     private static Decision unchanged(RecordAdapter kind, String name, Outcome outcome, List<Kept> kept) {
-        return new Decision(null, new ImportResult(kind, name, outcome, null, List::of, kept, ""));
+        return new Decision(null, new ImportResult(kind, name, outcome, null, List::of, kept, false));
     }
 
     /** Compares the records as an export would write them, without unknown fields and invalid legacy values. */

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +105,8 @@ public final class ReportSender {
                 && previousItem.report().getApplied().equals(report.getApplied())
                 && previousItem.report().getRejected().equals(report.getRejected());
         Item item = new Item(
-                report, previousItem != null && hasSameVersions ? previousItem.sinceNanos() : System.nanoTime());
+                withCauseOfRemoval(report),
+                previousItem != null && hasSameVersions ? previousItem.sinceNanos() : System.nanoTime());
         boolean isNew = previousItem == null
                 ? !item.isRemoval()
                 : !previousItem.report().equals(report);
@@ -151,12 +153,24 @@ public final class ReportSender {
 
     private static Item removalOf(Item item) {
         return new Item(
-                item.report().toBuilder()
+                withCauseOfRemoval(item.report().toBuilder()
                         .clearApplied()
                         .clearRejected()
                         .clearReason()
-                        .build(),
+                        .build()),
                 item.sinceNanos());
+    }
+
+    /** Shutdown hooks run after {@code System.exit} as they do after a signal, but for a release only a signal is a clean stop. */
+    private static ConfigReport withCauseOfRemoval(ConfigReport report) {
+        if (report.hasApplied() || report.hasRejected() || report.getReleaseRevision() == 0) {
+            return report;
+        }
+        boolean isExiting = Thread.getAllStackTraces().values().stream()
+                .flatMap(Stream::of)
+                .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                        && frame.getMethodName().equals("exit"));
+        return report.toBuilder().setExited(isExiting).build();
     }
 
     private void sendSoon() {

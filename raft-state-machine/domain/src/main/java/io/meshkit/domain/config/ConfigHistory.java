@@ -21,6 +21,8 @@ import io.meshkit.storage.Table;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigReleaseState;
+import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ConfigVersionRow;
 import io.meshkit.v1.RecordChange;
 import java.util.ArrayList;
@@ -88,13 +90,17 @@ public final class ConfigHistory {
                 .toList();
     }
 
-    /** Ends a scan that has read as much as one call may. */
-    /** Returns true if the document's version with this revision is still kept, and has the same content as the other. */
-    public static boolean hasContent(StoreView view, long revision, ConfigDocument other) {
-        return Optional.ofNullable(findByRevision(view, other.getName(), revision))
-                .flatMap(Version::content)
-                .filter(version -> EncodedDocuments.contentOf(version).equals(EncodedDocuments.contentOf(other)))
-                .isPresent();
+    /** Returns the latest version that had the candidate's content, if its release was aborted. */
+    public static Optional<ConfigVersion> findAborted(StoreView view, ConfigDocument candidate) {
+        return listVersions(view, candidate.getName()).stream()
+                .filter(version ->
+                        version.summary().getRevision() != candidate.getMeta().getModRevision())
+                .filter(version -> version.content()
+                        .map(EncodedDocuments::contentOf)
+                        .equals(Optional.of(EncodedDocuments.contentOf(candidate))))
+                .findFirst()
+                .map(Version::summary)
+                .filter(version -> version.getReleaseState() == ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED);
     }
 
     static boolean isLong(VersionScan scan) {

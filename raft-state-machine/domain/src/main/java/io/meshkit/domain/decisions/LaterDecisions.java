@@ -18,8 +18,6 @@ import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.ConfigRelease;
-import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FileMode;
 import io.meshkit.v1.RecordChange;
@@ -94,21 +92,21 @@ public final class LaterDecisions implements CommandContext.Guard {
     /** A pipeline that applies its files regularly must not give a bad version to the canaries again and again. */
     private static @Nullable ErrorDetail checkNotAborted(CommandContext context, RecordChange update) {
         ConfigDocument after = update.getAfter().getConfig();
-        ConfigRelease earlier = EncodedDocuments.releaseOf(update.getBefore().getConfig());
-        if (earlier.getState() != ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED
-                || !ConfigReleases.isRunning(EncodedDocuments.releaseOf(after))
-                || !ConfigHistory.hasContent(
-                        context.view(),
-                        earlier.getCandidate().getModRevision(),
-                        EncodedDocuments.candidateVersion(after))) {
+        if (ConfigReleases.isRunning(
+                        EncodedDocuments.releaseOf(update.getBefore().getConfig()))
+                || !ConfigReleases.isRunning(EncodedDocuments.releaseOf(after))) {
             return null;
         }
-        return Errors.ofField(
-                ErrorCode.PRECONDITION_FAILED,
-                OVERRIDE_FIELD,
-                "the file would undo a later decision: the release of this content as version "
-                        + earlier.getCandidate().getVersion() + " was aborted",
-                "Update the file. To undo the decision, set options.undoDecision.");
+        return ConfigHistory.findAborted(context.view(), EncodedDocuments.candidateVersion(after))
+                // An import may bring back a deleted document together with its release.
+                .filter(aborted -> aborted.getRevision() > after.getMeta().getCreateRevision())
+                .map(aborted -> Errors.ofField(
+                        ErrorCode.PRECONDITION_FAILED,
+                        OVERRIDE_FIELD,
+                        "the file would undo a later decision: the release of this content as version "
+                                + aborted.getVersion() + " was aborted",
+                        "Update the file. To undo the decision, set options.undoDecision."))
+                .orElse(null);
     }
 
     /** Returns an error if the update gives a field the value that someone has replaced. */

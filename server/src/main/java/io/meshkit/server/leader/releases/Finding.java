@@ -16,6 +16,8 @@ enum Finding {
     UNKNOWN,
     STOPPED,
     UNHEALTHY,
+    /** It has started during the release, and has never been healthy, so nobody can tell whether the candidate is the cause. */
+    NOT_YET_HEALTHY,
     /** It has not confirmed the candidate, or only its lease says that it still runs. */
     UNCONFIRMED,
     NEEDS_RESTART,
@@ -49,6 +51,10 @@ enum Finding {
         }
         if (instance.getWasHealthy() && !notStopped.stream().allMatch(Report::isHealthy)) {
             return UNHEALTHY;
+        }
+        if (!notStopped.stream()
+                .allMatch(report -> report.isHealthy() || report.content().getUnhealthyBefore())) {
+            return NOT_YET_HEALTHY;
         }
         if (any(notStopped, ReleaseReport.Use.USE_UNSPECIFIED)) {
             return UNCONFIRMED;

@@ -26,6 +26,8 @@ record Member(ConfigReleaseInstance instance, Finding finding, long sinceMs, boo
     /** How long an instance that has stopped cleanly keeps its place, so that it can start with the candidate. */
     static final long RESTART_MS = 60_000;
 
+    private static final long SURVIVAL_MS = 30_000;
+
     static Member of(ConfigReleaseInstance instance, long nowMs) {
         return new Member(instance, Finding.UNKNOWN, nowMs, false);
     }
@@ -49,7 +51,7 @@ record Member(ConfigReleaseInstance instance, Finding finding, long sinceMs, boo
                 lastedMs < RESTART_MS ? CONFIG_RELEASE_INSTANCE_STATE_STOPPED : CONFIG_RELEASE_INSTANCE_STATE_LEFT;
             case UNHEALTHY ->
                 lastedMs < UNHEALTHY_MS ? CONFIG_RELEASE_INSTANCE_STATE_CHOSEN : CONFIG_RELEASE_INSTANCE_STATE_FAILED;
-            case UNCONFIRMED -> CONFIG_RELEASE_INSTANCE_STATE_CHOSEN;
+            case NOT_YET_HEALTHY, UNCONFIRMED -> CONFIG_RELEASE_INSTANCE_STATE_CHOSEN;
             case NEEDS_RESTART -> CONFIG_RELEASE_INSTANCE_STATE_NEEDS_RESTART;
             case APPLIED -> CONFIG_RELEASE_INSTANCE_STATE_APPLIED;
         };
@@ -58,7 +60,7 @@ record Member(ConfigReleaseInstance instance, Finding finding, long sinceMs, boo
             case APPLIED -> hasPassed || running.stream().allMatch(report -> report.receivedMs() > since + waitMs);
             // A clean restart does not repeat the wait, or a large fleet would never finish a step.
             case STOPPED, UNKNOWN -> hasPassed;
-            case REJECTED, CRASHED, MISSING, UNHEALTHY, UNCONFIRMED, NEEDS_RESTART -> false;
+            case REJECTED, CRASHED, MISSING, UNHEALTHY, NOT_YET_HEALTHY, UNCONFIRMED, NEEDS_RESTART -> false;
         };
         next.setState(state);
         if (state == CONFIG_RELEASE_INSTANCE_STATE_STOPPED || state == CONFIG_RELEASE_INSTANCE_STATE_FAILED) {
@@ -86,6 +88,19 @@ record Member(ConfigReleaseInstance instance, Finding finding, long sinceMs, boo
         return new Member(instance, finding, finding == Finding.APPLIED ? nowMs : sinceMs, false);
     }
 
+    /** Returns true if the process that it had as this earlier member has stopped cleanly. */
+    boolean hasStoppedSince(Member earlier) {
+        return earlier.instance.getState() != CONFIG_RELEASE_INSTANCE_STATE_STOPPED
+                && (finding == Finding.STOPPED || instance.getProcess() != earlier.instance.getProcess());
+    }
+
+    /** Returns true if the candidate has not made this instance stop at once. */
+    boolean hasSurvived(long nowMs) {
+        return hasPassed
+                || finding == Finding.NEEDS_RESTART
+                || (finding == Finding.APPLIED && nowMs - sinceMs >= SURVIVAL_MS);
+    }
+
     boolean hasFailed() {
         return instance.getState() == CONFIG_RELEASE_INSTANCE_STATE_FAILED;
     }
@@ -98,8 +113,9 @@ record Member(ConfigReleaseInstance instance, Finding finding, long sinceMs, boo
                     case REJECTED -> "rejected the candidate";
                     case CRASHED -> "crashed or stopped reporting after it received the candidate";
                     case MISSING, UNKNOWN -> "has not reported again, and was not seen to stop cleanly";
-                    case STOPPED -> "has stopped, and is replaced unless it is back within a minute";
+                    case STOPPED -> "has stopped, and is not back yet";
                     case UNHEALTHY -> "became unhealthy after it received the candidate";
+                    case NOT_YET_HEALTHY -> "has not been healthy yet, or its peer does not exist";
                     case UNCONFIRMED -> "has not confirmed the candidate";
                     case NEEDS_RESTART -> "needs a restart to use the candidate";
                     case APPLIED -> "uses the candidate";

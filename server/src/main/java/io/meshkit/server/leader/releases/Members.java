@@ -57,12 +57,12 @@ final class Members {
         return byPosition.containsKey(position);
     }
 
-    void add(int position, Report report, boolean wasHealthy, int percentage, Moment now) {
+    void add(int position, Report report, int percentage, Moment now) {
         ConfigReleaseInstance.Builder instance = ConfigReleaseInstance.newBuilder()
                 .setPosition(position)
                 .setState(ConfigReleaseInstanceState.CONFIG_RELEASE_INSTANCE_STATE_CHOSEN)
                 .setProcess(report.content().getProcess())
-                .setWasHealthy(wasHealthy)
+                .setWasHealthy(report.isHealthy())
                 .setName(report.content().getInstance())
                 .setRegion(report.region())
                 .setPercentage(percentage);

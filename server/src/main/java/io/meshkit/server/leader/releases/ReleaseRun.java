@@ -52,6 +52,10 @@ public final class ReleaseRun {
     /** Until this time, new instances are counted too. */
     private long countUntilMs = Long.MIN_VALUE;
 
+    /** The clean stops of members, until the first one has survived the candidate. A candidate may be what stops them. */
+    private int earlyStops;
+
+    private boolean hasSurvivor;
     private long lastProgressMs;
     private long writeAtMs = Long.MIN_VALUE;
     private long proposedForRevision;
@@ -65,6 +69,7 @@ public final class ReleaseRun {
         this.lastProgressMs = nowMs;
         this.members = new Members(release, nowMs);
         this.threshold = release.getThreshold();
+        this.hasSurvivor = release.getReached() > 0;
     }
 
     public boolean isAbout(ConfigRelease other) {
@@ -130,8 +135,7 @@ public final class ReleaseRun {
                                 && (release.getInstancesCount() == 0
                                         || !report.content().getKnowsRelease())))
                 .max(Comparator.comparingLong(Report::receivedMs))
-                .ifPresent(report -> members.add(
-                        position, report, !report.content().getUnhealthyBefore(), release.getPercentage(), now)));
+                .ifPresent(report -> members.add(position, report, release.getPercentage(), now)));
     }
 
     private void updateMembers(SortedMap<Integer, List<Report>> instances, boolean areComplete, Moment now) {
@@ -146,6 +150,8 @@ public final class ReleaseRun {
             if (next.hasPassed() && !member.hasPassed()) {
                 lastProgressMs = now.monotonicMs();
             }
+            hasSurvivor |= next.hasSurvived(now.monotonicMs());
+            earlyStops += next.hasStoppedSince(member) ? 1 : 0;
             return next;
         });
     }
@@ -163,7 +169,13 @@ public final class ReleaseRun {
                 .max(Comparator.comparingLong(Report::receivedMs))
                 .ifPresent(report -> running.put(position, report)));
         retainCounted(running.keySet(), now.monotonicMs());
-        int share = Math.ceilDiv(running.size() * release.getPercentage(), ALL_PERCENT);
+        // With 100 %, a member that has stopped or is not counted must not take the place of a running instance.
+        long others = release.getPercentage() < ALL_PERCENT
+                ? 0
+                : members.all().stream()
+                        .filter(member -> !running.containsKey(member.instance().getPosition()))
+                        .count();
+        int share = Math.ceilDiv(running.size() * release.getPercentage(), ALL_PERCENT) + (int) others;
 
         Predicate<Report> followsList = report -> canList && report.content().getKnowsRelease();
         List<Map.Entry<Integer, Report>> waiting = running.entrySet().stream()
@@ -183,7 +195,7 @@ public final class ReleaseRun {
                 threshold = isChosen ? Math.max(threshold, instance.getKey() + 1) : threshold;
             }
             if (isChosen) {
-                members.add(instance.getKey(), report, report.isHealthy(), release.getPercentage(), now);
+                members.add(instance.getKey(), report, release.getPercentage(), now);
             }
         }
         return share;
@@ -216,6 +228,11 @@ public final class ReleaseRun {
         if (failed.isPresent()) {
             return Optional.of(
                     end.setOptions(options.setReason(failed.get().describe())).build());
+        }
+        if (!hasSurvivor && earlyStops > Math.max(1, members.size())) {
+            return Optional.of(end.setOptions(
+                            options.setReason("every instance that received the candidate stopped soon afterwards"))
+                    .build());
         }
         Optional<String> obstacle = findObstacle(share, observed);
         progress = obstacle.map(text -> "The step waits, because " + text + ".")
@@ -261,7 +278,7 @@ public final class ReleaseRun {
         if (!observed.isComplete()) {
             return Optional.of(observed.missing());
         }
-        if (members.size() == 0) {
+        if (members.size() == 0 && share == 0) {
             return Optional.of("no running instance that accepts candidates belongs to it");
         }
         List<Member> open = members.all().stream()
@@ -282,7 +299,7 @@ public final class ReleaseRun {
                         .filter(member -> member.finding() == open.getFirst().finding())
                         .count()
                 - 1;
-        return Optional.of(open.getFirst().describe() + (others == 0 ? "" : ", like " + others + " more"));
+        return Optional.of(open.getFirst().describe() + (others == 0 ? "" : " (and " + others + " more)"));
     }
 
     private Optional<Integer> nextPercentage() {

@@ -36,7 +36,9 @@ final class ReleaseReports {
                 PeerKind.PEER.get(
                         view, PeerKind.PEER.ref(participant.peerId().isEmpty() ? instance : participant.peerId())),
                 Peer.getDefaultInstance());
-        ReleaseReport.Health health = healthOf(peer);
+        ReleaseReport.Health health = participant.hasExited()
+                ? ReleaseReport.Health.HEALTH_EXITED
+                : healthOf(peer, !participant.peerId().isEmpty());
         boolean isPeerDown =
                 health != ReleaseReport.Health.HEALTH_ALIVE && health != ReleaseReport.Health.HEALTH_UNSPECIFIED;
         Timestamp downSince =
@@ -51,6 +53,7 @@ final class ReleaseReports {
                 .setHealth(participant.isUnhealthy() && !isPeerDown ? ReleaseReport.Health.HEALTH_UNHEALTHY : health)
                 .setUnhealthyBefore(participant.wasUnhealthyBefore()
                         || (isPeerDown
+                                && peer.hasMeta()
                                 && Times.unixMs(downSince)
                                         < Times.unixMs(release.getCandidate().getUpdatedAt())))
                 .setAge(Times.duration(nowMs - report.receivedMs()))
@@ -71,9 +74,10 @@ final class ReleaseReports {
         return report.needsRestart() ? ReleaseReport.Use.USE_NEEDS_RESTART : ReleaseReport.Use.USE_APPLIED;
     }
 
-    private static ReleaseReport.Health healthOf(Peer peer) {
+    private static ReleaseReport.Health healthOf(Peer peer, boolean mustExist) {
         return switch (peer.getStatus()) {
-            case PEER_STATUS_UNSPECIFIED, UNRECOGNIZED -> ReleaseReport.Health.HEALTH_UNSPECIFIED;
+            case PEER_STATUS_UNSPECIFIED, UNRECOGNIZED ->
+                mustExist ? ReleaseReport.Health.HEALTH_UNHEALTHY : ReleaseReport.Health.HEALTH_UNSPECIFIED;
             case PEER_STATUS_ALIVE -> {
                 if (PeerFitness.isFailing(peer)) {
                     yield ReleaseReport.Health.HEALTH_UNHEALTHY;

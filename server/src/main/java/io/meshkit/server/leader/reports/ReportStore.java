@@ -113,6 +113,7 @@ final class ReportStore {
             long releaseRevision,
             boolean isUnhealthy,
             boolean wasUnhealthyBefore,
+            boolean hasExited,
             long intervalMs) {
         static Participant of(ConfigReport report, long intervalMs) {
             return new Participant(
@@ -121,6 +122,7 @@ final class ReportStore {
                     report.getReleaseRevision(),
                     report.getUnhealthy(),
                     report.getUnhealthyBefore(),
+                    report.getExited(),
                     intervalMs);
         }
 

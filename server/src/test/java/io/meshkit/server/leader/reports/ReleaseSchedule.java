@@ -2,6 +2,7 @@ package io.meshkit.server.leader.reports;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.server.leader.reports.SimulatedInstance.Harm;
@@ -48,6 +49,8 @@ final class ReleaseSchedule {
     private long partitionEndMs;
     private long stopIsNewsUntilMs;
     private boolean isInDoubt;
+    private boolean hasSurvivor;
+    private int earlyStops;
 
     ReleaseSchedule(long seed) {
         random = new Random(new SplittableRandom(seed).nextLong());
@@ -73,6 +76,8 @@ final class ReleaseSchedule {
             }
             int reachedBefore = fleet.release().getReached();
             fleet.tick();
+            hasSurvivor |= !fleet.isPartitioned
+                    && fleet.withCandidate().stream().anyMatch(instance -> instance.msWithCandidate() > 120_000);
             checkShare(reachedBefore);
         }
         return verdict();
@@ -108,7 +113,7 @@ final class ReleaseSchedule {
             boolean isFirst = fleet.instances.isEmpty();
             boolean isRemote = hasFollower && (isFirst || random.nextBoolean());
             SimulatedInstance instance = fleet.add(isRemote ? SimulatedFleet.FOLLOWER : SimulatedFleet.PRIMARY);
-            instance.isOfRelease7 = hasOldClients && random.nextBoolean();
+            instance.isOfRelease7 = hasOldClients && harm != Harm.EXITS && random.nextBoolean();
             instance.harmDelayMs = 2_000L * random.nextInt(1, 9);
             instance.restartDelayMs = pick(List.of(2_000L, 20_000L, FOR_GOOD_MS));
             if (isFirst || reach == 0 || (reach == 1 && isRemote == hasFollower)) {
@@ -125,6 +130,12 @@ final class ReleaseSchedule {
         List<SimulatedInstance> chosen = fleet.withCandidate();
         SimulatedInstance instance = pick(chosen.isEmpty() || random.nextBoolean() ? fleet.instances : chosen);
         if (!instance.equals(fleet.instances.getFirst()) && !instance.isHarmed && instance.isRunning()) {
+            // If all instances are stopped as soon as they are chosen, nobody can tell that from a harmful version.
+            boolean isChosen =
+                    ConfigReleases.selects(fleet.release(), instance.name, Map.of()) || instance.hasCandidate();
+            if (isChosen && !hasSurvivor && earlyStops++ > 0) {
+                return;
+            }
             instance.stop(forMs);
             stopIsNewsUntilMs = fleet.nowMs + NEWS_MS;
         }
@@ -145,7 +156,7 @@ final class ReleaseSchedule {
                 .filter(SimulatedInstance::isRunning)
                 .forEach(instance -> lastRunningMs.put(instance.name, fleet.nowMs));
         ConfigRelease release = fleet.release();
-        if (release.getThreshold() > 0 || fleet.hasEnded()) {
+        if (release.getThreshold() > 0 || release.getPercentage() == 100 || fleet.hasEnded()) {
             return;
         }
         if (release.getReached() > reachedBefore) {

@@ -68,6 +68,7 @@ class ReleasesTest {
         "REJECTED,rejected the candidate",
         "CRASHES_AT_ONCE,crashed",
         "CRASHES_LATER,crashed",
+        "EXITS,crashed",
         "FREEZES,stopped reporting",
         "HANGS,has not confirmed",
         "PEER_IS_NOT_READY,became unhealthy",
@@ -106,6 +107,22 @@ class ReleasesTest {
                 .matches(first -> first.getName().equals(canary.name) && first.hasLeftAt());
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {4_000, 100 * WAIT_MS})
+    void candidateThatStopsItsInstancesCleanly_doesNotSpread(long restartDelayMs) {
+        add(10);
+        for (SimulatedInstance instance : fleet.instances) {
+            instance.harm = Harm.EXITS;
+            instance.isOfRelease7 = true;
+            instance.restartDelayMs = restartDelayMs;
+        }
+        begin(steps(10, 100));
+        fleet.run(10 * WAIT_MS);
+
+        assertEnded(ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED, "stopped soon afterwards");
+        assertThat(fleet.instances).filteredOn(instance -> instance.isHarmed).hasSizeBetween(1, 2);
+    }
+
     @Test
     void crashDuringAnElection_aborts_althoughTheInstanceIsBack() {
         add(5);
@@ -127,6 +144,20 @@ class ReleasesTest {
         fleet.run(20_000);
 
         assertThat(fleet.withCandidate()).containsExactly(fleet.instances.getLast());
+        assertPromoted();
+    }
+
+    @Test
+    void instanceThatStartsDuringTheRelease_passesOnlyOnceItIsHealthy() {
+        add(1);
+        begin(steps(100));
+        fleet.run(20_000);
+        SimulatedInstance newcomer = fleet.add(SimulatedFleet.PRIMARY);
+        newcomer.isStarting = true;
+        fleet.run(3 * WAIT_MS);
+        assertThat(fleet.progress()).contains("app-1 in eu has not been healthy yet");
+
+        newcomer.isStarting = false;
         assertPromoted();
     }
 

@@ -17,6 +17,8 @@ final class SimulatedInstance {
         /** The process dies when its version changes to the candidate, and runs well if it starts with it. */
         CRASHES_AT_ONCE,
         CRASHES_LATER,
+        /** The process ends by its own decision, but runs its shutdown hooks. */
+        EXITS,
         /** The candidate is never confirmed, although the reports go on. */
         HANGS,
         FREEZES,
@@ -31,6 +33,7 @@ final class SimulatedInstance {
     boolean isOfRelease7;
     boolean needsRestart;
     boolean isSick;
+    boolean isStarting;
     boolean isHarmed;
     boolean losesNextReport;
 
@@ -59,6 +62,10 @@ final class SimulatedInstance {
 
     boolean hasCandidate() {
         return isRunning && candidateSinceMs >= 0;
+    }
+
+    long msWithCandidate() {
+        return hasCandidate() ? fleet.nowMs - candidateSinceMs : 0;
     }
 
     /** Stops cleanly, and starts again after this time. */
@@ -99,7 +106,7 @@ final class SimulatedInstance {
                 .setReporterId(process)
                 .setAcceptsCandidates(true)
                 .putAllLabels(labels())
-                .setUnhealthy(isSick)
+                .setUnhealthy(isSick || isStarting)
                 .setUnhealthyBefore(isSick)
                 .setApplied(ReportedVersions.idOf(ConfigReleases.current(record).getMeta()));
         if (!isOfRelease7 && ConfigReleases.isRunning(release)) {
@@ -116,7 +123,7 @@ final class SimulatedInstance {
             case NONE -> false;
             case REJECTED, HANGS -> true;
             case CRASHES_AT_ONCE -> !startedWithCandidate;
-            case CRASHES_LATER, FREEZES, PEER_IS_NOT_READY, CHECK_FAILS ->
+            case CRASHES_LATER, EXITS, FREEZES, PEER_IS_NOT_READY, CHECK_FAILS ->
                 fleet.nowMs - candidateSinceMs >= harmDelayMs;
         };
         Harm effect = strikes ? harm : Harm.NONE;
@@ -130,6 +137,11 @@ final class SimulatedInstance {
             case CHECK_FAILS -> report.setApplied(candidate).setUnhealthy(true);
             case REJECTED -> report.setRejected(candidate);
             case CRASHES_AT_ONCE, CRASHES_LATER -> kill(restartDelayMs);
+            case EXITS -> {
+                // A client of 0.7.0 does not say why it stops.
+                lastReport = report.setExited(!isOfRelease7).build();
+                stop(restartDelayMs);
+            }
             case HANGS, FREEZES -> {}
         }
         return isRunning && effect != Harm.FREEZES;
