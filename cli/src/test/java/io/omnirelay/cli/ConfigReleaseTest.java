@@ -183,7 +183,9 @@ class ConfigReleaseTest extends GrantedCredentials {
 
         ok("config abort planned");
         write("put planned", "a: 0");
-        assertThat(run("apply @planned.yaml").toString()).contains("was aborted", "--override");
+        assertThat(run("apply @planned.yaml").toString()).contains("was aborted", "--override decision:config/planned");
+        ok("apply @planned.yaml --override decision:config/planned");
+        ok("config abort planned");
         Files.writeString(state.resolve("planned.yaml"), file.formatted(3));
         ok("apply @planned.yaml");
         ok("config promote planned");

@@ -48,7 +48,7 @@ final class PlanFlags {
             names = "--progress-deadline",
             paramLabel = "TIME",
             description =
-                    "Abort if a step makes no progress for this time after its wait; 0 waits for you. Default: 10m.")
+                    "Abort if a step does not progress for this time after its wait; 0 waits for you. Default: 10m.")
     @Nullable
     String progressDeadline;
 

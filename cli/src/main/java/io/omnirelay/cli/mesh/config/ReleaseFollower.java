@@ -28,6 +28,8 @@ final class ReleaseFollower {
         this.documents = documents;
         this.name = record.getName();
         this.candidate = record.getRelease().getCandidate();
+        // The command that has started the release has printed this.
+        this.lastLine = ConfigReleases.isRunning(record.getRelease()) ? StatusView.describe(record.getRelease()) : "";
     }
 
     /** @throws RegistryException PRECONDITION_FAILED unless the candidate is promoted */

@@ -123,7 +123,7 @@ public final class SyncCommand implements Callable<Integer> {
             names = "--health",
             paramLabel = "COMMAND",
             description =
-                    "Run this every 3 s during a release, which is aborted if its candidate makes the command fail.")
+                    "Run this every 3 s during a release, which is aborted if the command fails with its candidate.")
     @Nullable
     String healthCommand;
 

@@ -99,7 +99,7 @@ record Change(
                 phase == Phase.WRITE ? kind.earlyStateChanges(target, current) : kind.lateStateChanges(target, current);
         return Stream.concat(
                         update.map(this::mark),
-                        stateChanges.stream().map(request -> rules.mark(request, kind, name, true)))
+                        stateChanges.stream().map(request -> rules.mark(request, kind, name, !kind.isGradual(target))))
                 .toList();
     }
 

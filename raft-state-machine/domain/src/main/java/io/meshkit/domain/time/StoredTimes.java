@@ -83,11 +83,15 @@ final class StoredTimes {
                 "WorkerDeparturesRow.departures");
         // The issuers' clocks are compared with the first, and the second only says whether a sign-in was recent.
         declare(Kind.FIXED, "AccessEnd.ended_at", "CallerRow.credential", "CallerRow.seen_at_ms");
+
         // These are durations.
         declare(Kind.FIXED, "LeaseRow.remaining_ms", "LeaseRow.ttl_ms");
         // These only report when something happened. The leader measures leases by its monotonic clock.
         declare(
                 Kind.FIXED,
+                "ConfigRelease.ended_at",
+                "ConfigReleaseInstance.left_at",
+                "ConfigReleaseInstance.received_at",
                 "AccessToken.last_used_at",
                 "ApprovalVote.at",
                 "AuditEntry.changes",

@@ -111,7 +111,7 @@ record Member(ConfigReleaseInstance instance, Finding finding, long sinceMs, boo
                 + (instance.getRegion().isEmpty() ? " " : " in " + instance.getRegion() + " ")
                 + switch (finding) {
                     case REJECTED -> "rejected the candidate";
-                    case CRASHED -> "crashed or stopped reporting after it received the candidate";
+                    case CRASHED -> "crashed, exited or stopped reporting after it received the candidate";
                     case MISSING, UNKNOWN -> "has not reported again, and was not seen to stop cleanly";
                     case STOPPED -> "has stopped, and is not back yet";
                     case UNHEALTHY -> "became unhealthy after it received the candidate";
