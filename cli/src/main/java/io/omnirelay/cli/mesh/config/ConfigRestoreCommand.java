@@ -56,6 +56,8 @@ public final class ConfigRestoreCommand implements Callable<Integer> {
         Streams streams = config.mesh.streams();
         try (BackupFolder folder = BackupFolder.open(source, streams.in());
                 Session session = config.mesh.session()) {
+            Documents documents = new Documents(config.mesh, session);
+            ConfigDocument existing = documents.findExisting(name);
             RestorePoint point = pointFlags.select(folder, session, streams);
             ConfigDocument saved = ConfigReleases.current(find(point));
             if (!purged.isAllowed && LaterPurges.find(source, folder, point).covers(saved)) {
@@ -63,8 +65,6 @@ public final class ConfigRestoreCommand implements Callable<Integer> {
                         .setHint("Choose a later backup, or add --allow-purged.")
                         .build());
             }
-            Documents documents = new Documents(config.mesh, session);
-            ConfigDocument existing = documents.findExisting(name);
             PutConfigRequest.Builder request = ConfigAdapter.putRequest(saved).setAllowPurged(purged.isAllowed);
             if (existing == null) {
                 request.putAllSetLabels(saved.getMeta().getLabelsMap());
