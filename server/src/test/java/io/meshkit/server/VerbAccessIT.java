@@ -99,7 +99,7 @@ class VerbAccessIT {
             }
             return Stream.of(values())
                     .filter(other -> other.compareTo(this) <= 0)
-                    .anyMatch(other -> other.scope().equals(needed));
+                    .anyMatch(other -> List.of(needed.split(" or ")).contains(other.scope()));
         }
     }
 

@@ -30,7 +30,7 @@ class VerbTableTest {
             "ListReleaseReports",
             "the nodes of other regions",
             "ListPurgedContent",
-            "mesh.admin, and the nodes of other regions");
+            "mesh.admin or the nodes of other regions");
 
     @Test
     void table_isWhatTheProtosSay() throws Exception {
