@@ -1,6 +1,7 @@
 package io.omnirelay.cli.report;
 
 import io.omnirelay.cli.output.Json;
+import io.omnirelay.internal.https.OutgoingHttps;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.io.IOException;
@@ -33,7 +34,7 @@ record Webhook(String url) implements Receiver {
                 .header("content-type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpClient client = HttpClient.newHttpClient();
+        HttpClient client = OutgoingHttps.newClient(null).build();
         try {
             // Take the body as a stream and never read it, so that an endless body cannot block.
             int status = client.send(request, HttpResponse.BodyHandlers.ofInputStream())

@@ -2,6 +2,7 @@ package io.omnirelay.agent.supervise;
 
 import io.meshkit.probes.ProbeParams;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.omnirelay.internal.https.HostAuthorities;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -66,8 +67,7 @@ record CheckTrust(String file, boolean skipsVerification, String serverName) {
         if (skipsVerification) {
             return InsecureTrustManagerFactory.INSTANCE.getTrustManagers()[0];
         }
-        X509TrustManager manager =
-                file.isEmpty() ? CheckAuthorities.ofSystem() : CheckAuthorities.ofFile(Path.of(file));
+        X509TrustManager manager = file.isEmpty() ? HostAuthorities.ofSystem() : HostAuthorities.ofFile(Path.of(file));
         // The JDK's host name verification rejects underscores, which container names often have.
         return host.contains("_") ? new ContainerNameTrust(manager, host) : manager;
     }

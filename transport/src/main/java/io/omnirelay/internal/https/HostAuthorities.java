@@ -1,4 +1,4 @@
-package io.omnirelay.agent.supervise;
+package io.omnirelay.internal.https;
 
 import java.io.ByteArrayInputStream;
 import java.io.File;
@@ -23,8 +23,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Loads the certificate authorities (CAs) that health checks trust. Thread-safe. */
-final class CheckAuthorities {
+/** Loads the certificate authorities (CAs) that calls to other systems trust, such as health checks and those to an issuer of JWTs. Thread-safe. */
+public final class HostAuthorities {
     /** Where Debian, Red Hat, SUSE and Alpine keep the host's CAs, of which a bundled JDK knows nothing. */
     private static final List<String> BUNDLES = List.of(
             "/etc/ssl/certs/ca-certificates.crt",
@@ -38,14 +38,18 @@ final class CheckAuthorities {
     private static @Nullable X509TrustManager system;
     private static long loadedNanos;
 
-    private CheckAuthorities() {}
+    private HostAuthorities() {}
 
-    static X509TrustManager ofFile(Path file) throws IOException, GeneralSecurityException {
-        return trusting(read(file));
+    public static X509TrustManager ofFile(Path file) throws IOException, GeneralSecurityException {
+        Collection<? extends Certificate> authorities = read(file);
+        if (authorities.isEmpty()) {
+            throw new CertificateException(file + " holds no certificate");
+        }
+        return trusting(authorities);
     }
 
     /** Returns the CAs of the JDK, of the host, and of OpenSSL's variables SSL_CERT_FILE and SSL_CERT_DIR. */
-    static synchronized X509TrustManager ofSystem() throws IOException, GeneralSecurityException {
+    public static synchronized X509TrustManager ofSystem() throws IOException, GeneralSecurityException {
         if (system == null || System.nanoTime() - loadedNanos > RELOAD_NANOS) {
             system = trusting(readSystem(System.getenv()));
             loadedNanos = System.nanoTime();
@@ -71,7 +75,7 @@ final class CheckAuthorities {
             try {
                 authorities.addAll(read(file));
             } catch (AccessDeniedException | CertificateException e) {
-                // Such directories also hold keys. A check that needed the file fails with a certificate error.
+                // Such directories also hold keys. A call that needed the file fails with a certificate error.
             }
         }
         return authorities;
