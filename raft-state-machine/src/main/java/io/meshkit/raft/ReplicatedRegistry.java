@@ -60,11 +60,14 @@ public record ReplicatedRegistry(RegistryStateMachine machine) implements StateF
     /** Returns the feature level (rolling-upgrade version) that the command's fields and names require. */
     @Override
     public int neededLevel(Command command) {
-        // A node adds this time to every caller's credential, and the state machine drops it below its level.
+        // A node adds these to every caller's credential, and the state machine drops them below their level.
         Command requested = command.getCredential().getIssuedAtMs() == 0
+                        && command.getCredential().getGroupsProblemValue() == 0
                 ? command
                 : command.toBuilder()
-                        .setCredential(command.getCredential().toBuilder().clearIssuedAtMs())
+                        .setCredential(command.getCredential().toBuilder()
+                                .clearIssuedAtMs()
+                                .clearGroupsProblem())
                         .build();
         return Math.max(
                 FeatureGatedFields.FOR_COMMANDS.requiredLevel(requested),

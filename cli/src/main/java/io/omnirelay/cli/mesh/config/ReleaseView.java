@@ -8,6 +8,7 @@ import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReleaseInstance;
 import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigVersion;
+import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
@@ -32,11 +33,13 @@ final class ReleaseView {
             streams.out().println(StatusView.describe(release));
             streams.out()
                     .println(Visible.escapeLine("Started at " + Names.format(version.getUpdatedAt()) + " by "
-                            + version.getUpdatedBy() + "."));
+                            + Texts.actor(version.getUpdatedBy(), version.getUpdatedByName()) + "."));
             if (release.hasEndedAt()) {
                 streams.out()
                         .println(Visible.escapeLine("Ended at " + Names.format(release.getEndedAt()) + " by "
-                                + (Caller.isReserved(release.getEndedBy()) ? "the registry" : release.getEndedBy())
+                                + (Caller.isReserved(release.getEndedBy())
+                                        ? "the registry"
+                                        : Texts.actor(release.getEndedBy(), release.getEndedByName()))
                                 + "."));
             }
         }

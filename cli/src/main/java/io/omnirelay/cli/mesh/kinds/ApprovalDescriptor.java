@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh.kinds;
 
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.PolicyServiceGrpc;
+import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 
 /** Approval requests: changes that wait for another person. */
@@ -34,7 +35,7 @@ final class ApprovalDescriptor extends RecordDescriptor<Approval> {
 
         columns.text("ID", Approval::getId)
                 .text("VERB", Approval::getVerb)
-                .text("REQUESTER", Approval::getRequester)
+                .text("REQUESTER", approval -> Texts.actor(approval.getRequester(), approval.getRequesterName()))
                 .text("GIVEN", approval -> approval.getApprovedByCount() + "/" + approval.getApprovalsRequired())
                 .important("EXPIRES", approval -> Names.format(approval.getExpiresAt()))
                 .prose("CHANGE", approval -> truncate(approval.getMutation()));

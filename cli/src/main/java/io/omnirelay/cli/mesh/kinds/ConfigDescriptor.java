@@ -5,6 +5,7 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.WatchConfigRequest;
+import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.output.Names;
 import java.util.Optional;
@@ -26,7 +27,9 @@ final class ConfigDescriptor extends RecordDescriptor<ConfigDocument> {
                 .number("VERSION", c -> c.getMeta().getVersion())
                 .number("REVISION", c -> c.getMeta().getModRevision())
                 .text("UPDATED", c -> Names.format(c.getMeta().getUpdatedAt()))
-                .text("BY", c -> c.getMeta().getUpdatedBy())
+                .text(
+                        "BY",
+                        c -> Texts.actor(c.getMeta().getUpdatedBy(), c.getMeta().getUpdatedByName()))
                 .text("TICKET", c -> c.getMeta().getChangeTicket())
                 .text("FORMAT", ConfigContent::formatName)
                 .text(

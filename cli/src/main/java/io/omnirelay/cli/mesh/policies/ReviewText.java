@@ -5,11 +5,11 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApprovalReview;
-import io.meshkit.v1.ApprovalVote;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.adapters.RecordAdapter;
+import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.ops.imports.Difference;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Visible;
@@ -22,14 +22,18 @@ final class ReviewText {
     static String of(ApprovalReview review) {
         Approval approval = review.getApproval();
         StringBuilder text = new StringBuilder();
-        line(text, "approval", approval.getId() + ", " + approval.getVerb() + " by " + approval.getRequester());
+        line(
+                text,
+                "approval",
+                approval.getId() + ", " + approval.getVerb() + " by "
+                        + Texts.actor(approval.getRequester(), approval.getRequesterName()));
         line(text, "reason", review.getReason());
         line(text, "ticket", review.getChangeTicket());
         line(
                 text,
                 "approved by",
                 approval.getApprovedByList().stream()
-                        .map(ApprovalVote::getPrincipal)
+                        .map(vote -> Texts.actor(vote.getPrincipal(), vote.getName()))
                         .collect(Collectors.joining(", ")));
         line(text, "approvals missing", Integer.toString(review.getApprovalsMissing()));
         line(text, "expires", Names.format(approval.getExpiresAt()));

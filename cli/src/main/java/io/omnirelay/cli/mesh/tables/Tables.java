@@ -57,7 +57,7 @@ public final class Tables {
             .number("REVISION", ConfigVersion::getRevision)
             .number("VERSION", v -> v.getDeleted() ? "deleted" : Long.toString(v.getVersion()))
             .text("UPDATED", v -> Names.format(v.getUpdatedAt()))
-            .text("BY", ConfigVersion::getUpdatedBy)
+            .text("BY", version -> Texts.actor(version.getUpdatedBy(), version.getUpdatedByName()))
             .text("TICKET", ConfigVersion::getChangeTicket)
             .important("STATE", Tables::state)
             .prose("REASON", ConfigVersion::getReason)

@@ -250,6 +250,7 @@ public final class ReleaseHandlers {
             CommandContext context, ConfigRelease release, ConfigReleaseState state) {
         ConfigRelease.Builder ended =
                 release.toBuilder().setState(state).setOutcome(context.options().getReason());
+        context.displayName().ifPresent(ended::setEndedByName);
         return context.featureLevel() < FeatureLevel.RELEASE_INSTANCES
                 ? ended
                 : ended.setEndedBy(context.principal())

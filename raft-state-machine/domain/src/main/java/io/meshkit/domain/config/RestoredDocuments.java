@@ -86,7 +86,9 @@ public final class RestoredDocuments {
                 .setRestoredFromRevision(version.getMeta().getModRevision())
                 .setUpdatedAt(context.time())
                 .setUpdatedBy(context.principal())
+                .clearUpdatedByName()
                 .setChangeTicket(context.options().getChangeTicket());
+        context.displayName().ifPresent(meta::setUpdatedByName);
         ConfigDocument restored = version.toBuilder().setMeta(meta).build();
         ConfigHistory.addRow(context, restored);
         return restored;

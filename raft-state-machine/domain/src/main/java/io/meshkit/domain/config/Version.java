@@ -19,6 +19,9 @@ public record Version(ConfigVersion summary, @Nullable ConfigDocument config) {
         ConfigDocument config = row.getConfig();
         RecordMeta meta = config.getMeta();
         ConfigVersion.Builder summary = ConfigVersion.newBuilder();
+        if (meta.hasUpdatedByName()) {
+            summary.setUpdatedByName(meta.getUpdatedByName());
+        }
         if (row.hasRelease()) {
             summary.setRelease(row.getRelease());
         }
@@ -39,9 +42,12 @@ public record Version(ConfigVersion summary, @Nullable ConfigDocument config) {
     }
 
     static Version ofDeletion(AuditEntry entry) {
+        ConfigVersion.Builder summary = ConfigVersion.newBuilder();
+        if (!entry.getActorName().isEmpty()) {
+            summary.setUpdatedByName(entry.getActorName());
+        }
         return new Version(
-                ConfigVersion.newBuilder()
-                        .setRevision(entry.getRevision())
+                summary.setRevision(entry.getRevision())
                         .setUpdatedAt(entry.getTime())
                         .setUpdatedBy(entry.getActor())
                         .setChangeTicket(entry.getChangeTicket())

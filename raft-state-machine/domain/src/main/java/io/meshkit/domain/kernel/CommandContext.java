@@ -27,6 +27,7 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RecordVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -542,13 +543,21 @@ public final class CommandContext {
                 .setModRevision(revision)
                 .setUpdatedAt(time())
                 .setUpdatedBy(caller.principal())
+                .clearUpdatedByName()
                 .setChangeTicket(options.getChangeTicket())
                 .putAllLabels(requestedMeta.getLabelsMap())
                 .putAllAnnotations(requestedMeta.getAnnotationsMap());
+        displayName().ifPresent(meta::setUpdatedByName);
         if (region.isPrimaryFor(ref)) {
             meta.setOrigin(region.row().getName()).putVersionVector(region.row().getName(), revision);
         }
         return kind.withDerivedFields(kind.withMeta(candidate, meta.build()));
+    }
+
+    /** Returns the name by which colleagues know the caller, if there is one that records may keep. */
+    public Optional<String> displayName() {
+        return Optional.of(caller.credential().getDisplayName())
+                .filter(name -> !name.isEmpty() && counters.featureLevel >= FeatureLevel.DISPLAY_NAMES);
     }
 
     /** Returns true if a restore may have written this header, so that higher version numbers can be in use. */

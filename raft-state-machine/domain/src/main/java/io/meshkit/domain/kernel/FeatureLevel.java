@@ -171,6 +171,9 @@ public final class FeatureLevel {
     /** A release lists its instances, has a progress deadline, and records who has ended it. */
     public static final int RELEASE_INSTANCES = 8;
 
+    /** Records, approvals and releases keep the display names of the people who have changed them. */
+    public static final int DISPLAY_NAMES = 8;
+
     /**
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.

@@ -162,6 +162,7 @@ public final class ApprovalHandlers {
                 .setCredential(context.caller().credentialLabel())
                 .setAt(context.time())
                 .setReason(context.options().getReason());
+        context.displayName().ifPresent(vote::setName);
         if (context.featureLevel() >= FeatureLevel.STRICT_ACCESS) {
             vote.addAllGroups(AccessResolver.groups(context.view(), context.caller()));
         }

@@ -244,6 +244,7 @@ final class Approvals {
         }
         // An id derived from the revision is unique, short, and the same on every node.
         String id = "ap-" + context.nextRevision();
+        context.displayName().ifPresent(approval::setRequesterName);
         approval.setId(id)
                 .setRequester(requester)
                 .setVerb(Requests.rpcName(context.command()))
