@@ -219,6 +219,13 @@ lifecycle() {
     process_tests $((sequences * 15 + spare_s)) cli RandomSequencesIT -Dlifecycle.sequences="$sequences" -Dlifecycle.seed="$seed"
 }
 
+keycloak() {
+    local version=26.7.3 directory=$PWD/cli/target/keycloak
+    mvn -B -ntp -q -N dependency:unpack -Dartifact="org.keycloak:keycloak-quarkus-dist:$version:tar.gz" \
+        -DoutputDirectory="$directory" -DmarkersDirectory="$directory" || return
+    process_tests "$spare_s" cli KeycloakIT -Dkeycloak.home="$directory/keycloak-$version"
+}
+
 isolation() {
     within "$spare_s" mvn -B -ntp -q -Dquick -pl server -am package -Dtest=NonInterferenceTest -Dsurefire.failIfNoSpecifiedTests=false \
         -Disolation.seed="$seed" -Disolation.seeds="$(size 10 1)"

@@ -1,4 +1,5 @@
 // An OpenID provider on loopback, with the public client "meshkit". Any name and password sign in.
+// A name that begins with "guest" is only in the group Guests, and all others in 200 groups.
 // The ID tokens of a name that begins with "brief" last 6 seconds, and all others 5 minutes.
 //
 //   node provider.js PORT [CONSOLE_URL...]
@@ -21,7 +22,7 @@ const provider = new Provider(`http://127.0.0.1:${port}`, {
   }],
   claims: {email: ['email'], groups: ['groups']},
   conformIdTokenClaims: false,
-  findAccount: (_, sub) => ({accountId: sub, claims: () => ({sub, email: `${sub.split('|').at(-1)}@example.com`, groups})}),
+  findAccount: (_, sub) => ({accountId: sub, claims: () => ({sub, email: `${sub.split('|').at(-1)}@example.com`, groups: sub.startsWith('guest') ? ['Guests'] : groups})}),
   features: {deviceFlow: {enabled: true}, revocation: {enabled: true}},
   ttl: {IdToken: (_, token) => (token.available.sub.startsWith('brief') ? 6 : 300)},
 });

@@ -46,7 +46,9 @@ public enum ErrorCode {
     /** Stored data does not match its checksum. */
     CORRUPTION(17, GrpcStatus.DATA_LOSS, 500, 11, Applied.APPLIED_UNKNOWN, false),
     /** An unexpected error, which indicates a bug. */
-    INTERNAL(18, GrpcStatus.INTERNAL, 500, 11, Applied.APPLIED_UNKNOWN, false);
+    INTERNAL(18, GrpcStatus.INTERNAL, 500, 11, Applied.APPLIED_UNKNOWN, false),
+    /** The identity provider at which people sign in does not answer. The registry itself works. */
+    PROVIDER_UNAVAILABLE(19, GrpcStatus.UNAVAILABLE, 503, 12, Applied.APPLIED_NO, true);
 
     private final int number;
     private final GrpcStatus grpcStatus;

@@ -30,7 +30,7 @@ import io.meshkit.v1.VersionServiceGrpc;
 import io.meshkit.v1.WatchServiceGrpc;
 import java.util.List;
 
-/** Lists all gRPC services of the public API, {@code meshkit.v1}. A new service must be added here. */
+/** Lists the gRPC services of the public API, {@code meshkit.v1}, that need a credential. A new one must be added here. */
 public final class RegistryServices {
     public static final List<ServiceDescriptor> ALL = List.of(
             PeerServiceGrpc.getServiceDescriptor(),

@@ -26,6 +26,7 @@ class ErrorCodeTest {
             16 DEADLINE_EXCEEDED DEADLINE_EXCEEDED(4) http=504 exit=10 applied=APPLIED_UNKNOWN retryable /problems/deadline-exceeded
             17 CORRUPTION DATA_LOSS(15) http=500 exit=11 applied=APPLIED_UNKNOWN /problems/corruption
             18 INTERNAL INTERNAL(13) http=500 exit=11 applied=APPLIED_UNKNOWN /problems/internal
+            19 PROVIDER_UNAVAILABLE UNAVAILABLE(14) http=503 exit=12 applied=APPLIED_NO retryable /problems/provider-unavailable
             """;
 
     @Test

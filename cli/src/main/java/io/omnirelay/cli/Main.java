@@ -81,7 +81,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "8:A limit was exceeded, or the server is overloaded.",
             "9:No leader or no quorum; nothing was changed.",
             "10:The change may have been applied; retry with the same --request-id.",
-            "11:Internal error: corrupt data, a bug, too little memory, or Java cannot start."
+            "11:Internal error: corrupt data, a bug, too little memory, or Java cannot start.",
+            "12:The provider at which you sign in does not answer."
         })
 public final class Main implements HelpPageWriter {
     private static final int USAGE_WIDTH = 100;

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * {@link ErrorCode#ofGrpcStatus(int)}. One caused by a failed TLS handshake becomes UNAUTHENTICATED, with a hint.
  */
 public final class Errors {
+    /** The next step for a request whose headers are too large. */
+    public static final String HEADERS_TOO_LARGE_HINT =
+            "Send fewer or shorter headers. If the token is a JWT, have its issuer include fewer groups, or raise authentication.jwt.token-bytes-max.";
+
     /**
      * Matches the RESOURCE_EXHAUSTED errors that mean an oversized message, for which retrying cannot help. grpc-java
      * and released servers report this only in the text.

@@ -3,6 +3,8 @@ package io.omnirelay.cli.context;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
+import io.meshkit.v1.DescribeSignInResponse;
+import io.meshkit.v1.SignInTokens;
 import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.common.Browsers;
 import io.omnirelay.cli.common.ContextResolver;
@@ -12,6 +14,7 @@ import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.ServerOption;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.signin.BrowserFlow;
@@ -25,7 +28,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -93,45 +95,50 @@ public final class LoginCommand implements Callable<Integer> {
                 ? new ClientContext("", "", ServerOption.endpoints(servers), ca, null, null, null)
                 : Session.load(selectedFile);
         try (SignInClient client = new SignInClient(source)) {
-            Map<String, String> registry = client.describe();
+            DescribeSignInResponse registry = client.describe();
             if (selectedFile != null && name == null && SignIn.of(source).isPresent()) {
-                revokePrevious(source);
-                SignIn.create(source, signIn(client));
+                store(source, signIn(client, source), client);
                 greet(selectedFile, source);
             } else {
                 NewContext target = NewContext.reserve(
-                        name == null ? SignInClient.require(registry, "clusterName") : name,
-                        SignInClient.require(registry, "clusterId"),
-                        streams);
-                if (Files.exists(target.clientYaml())) {
-                    revokePrevious(Session.load(target.clientYaml()));
+                        name == null ? registry.getClusterName() : name, registry.getClusterId(), streams);
+                boolean canSelect = !isOverriddenByVariable(target);
+                // Whoever names both the registry and the context asks for one to use beside that of the variable.
+                if (!canSelect && (name == null || selectedFile != null)) {
+                    throw RegistryException.precondition(
+                            ContextResolver.VARIABLE + " is set, so later commands would not act as you",
+                            "Unset it, and sign in with --context or --server. For a further context, specify both --server and --name.");
                 }
-                Map<String, String> tokens = signIn(client);
+                SignInTokens tokens =
+                        signIn(client, Files.exists(target.clientYaml()) ? Session.load(target.clientYaml()) : source);
                 ClientContext context = target.write(source);
-                SignIn.create(context, tokens);
+                store(context, tokens, client);
                 List<Endpoint> members = greet(target.clientYaml(), context);
                 if (selectedFile == null && includesServer(members, context)) {
                     target.write(context.withEndpoints(members));
                 }
-                target.select();
+                target.register(canSelect);
             }
         }
         return 0;
     }
 
-    /** This precedes the new sign-in, because a provider may revoke all tokens of the same browser session. */
-    private void revokePrevious(ClientContext context) {
-        SignIn.of(context).ifPresent(previous -> previous.revokeRefreshToken(token -> revoke(context, token)));
+    /** The earlier sign-in is given up only now, so that cancelling the new one loses nothing. */
+    private void store(ClientContext context, SignInTokens tokens, SignInClient client) {
+        String obsolete = SignIn.create(context, tokens);
+        String problem = obsolete.isEmpty() ? "" : client.revoke(obsolete);
+        if (!problem.isEmpty()) {
+            streams.note("your previous refresh token was not revoked: " + problem);
+        }
     }
 
-    private boolean revoke(ClientContext context, String refreshToken) {
-        try (SignInClient client = new SignInClient(context)) {
-            return client.revoke(refreshToken);
-        } catch (RegistryException e) {
-            streams.note(
-                    "your previous refresh token was not revoked: " + e.detail().getMessage());
-            return false;
-        }
+    /** Returns true if the variable would keep later commands from using the new context. */
+    private boolean isOverriddenByVariable(NewContext target) {
+        String variable = streams.environment().get(ContextResolver.VARIABLE);
+        return variable != null
+                && !variable.equals(target.name())
+                && !ContextResolver.isSame(
+                        ContextResolver.resolve(null, streams).clientYaml(), target.clientYaml());
     }
 
     private void checkOptions() {
@@ -161,7 +168,7 @@ public final class LoginCommand implements Callable<Integer> {
         }
     }
 
-    private Map<String, String> signIn(SignInClient client) throws InterruptedException {
+    private SignInTokens signIn(SignInClient client, ClientContext earlier) throws InterruptedException {
         if (device || !(noBrowser || port != 0 || Browsers.hasScreen(streams))) {
             return DeviceFlow.run(
                     client,
@@ -170,12 +177,13 @@ public final class LoginCommand implements Callable<Integer> {
                             address));
         }
         try {
-            return BrowserFlow.run(client, port, address -> {
-                prompt("Sign in with a browser on this machine", address);
-                if (!noBrowser) {
-                    Browsers.open(address, streams);
-                }
-            });
+            return BrowserFlow.run(
+                    client, port, SignIn.of(earlier).filter(SignIn::isSignedOut).isPresent(), address -> {
+                        prompt("Sign in with a browser on this machine", address);
+                        if (!noBrowser) {
+                            Browsers.open(address, streams);
+                        }
+                    });
         } catch (IOException e) {
             throw Browsers.failedToListen(port, e);
         }
@@ -194,9 +202,11 @@ public final class LoginCommand implements Callable<Integer> {
             streams.out()
                     .println("signed in to " + context.name() + " as "
                             + Texts.actor(me.getPrincipal(), me.getDisplayName()));
+            AccessTexts.noteGroupsProblem(me, streams);
             if (me.getRightsCount() == 0) {
-                streams.note("you have no rights yet; an administrator can bind a role to your principal, or to one of"
-                        + " the groups that omnirelay mesh whoami shows");
+                streams.note(
+                        "you have no rights yet. An administrator can give some to " + me.getPrincipal()
+                                + ", or to one of the groups that omnirelay mesh whoami shows: omnirelay mesh access grant --group GROUP --as reader");
             }
             return CurrentMembers.fetch(session.client());
         }

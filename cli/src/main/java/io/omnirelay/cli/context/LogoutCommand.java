@@ -50,15 +50,12 @@ public final class LogoutCommand implements Callable<Integer> {
     }
 
     private void revoke(ClientContext context, String refreshToken) {
-        String problem = "the provider does not offer that";
         try (SignInClient client = new SignInClient(context)) {
-            if (client.revoke(refreshToken)) {
-                return;
+            String problem = client.revoke(refreshToken);
+            if (!problem.isEmpty()) {
+                streams.note("the refresh token was deleted but not revoked: " + problem
+                        + ". If it may have been copied, end your session at the provider");
             }
-        } catch (RegistryException e) {
-            problem = e.detail().getMessage();
         }
-        streams.note("the refresh token was deleted but not revoked: " + problem
-                + ". If it may have been copied, end your session at the provider");
     }
 }

@@ -66,8 +66,15 @@ record NewContext(String name, String clusterId, Path directory, Streams streams
         return context;
     }
 
-    void select() throws IOException {
+    /** Gives the context its name, and selects it if that is possible. */
+    void register(boolean selects) throws IOException {
         NamedContexts.of(streams).put(name, clientYaml());
-        ContextCommand.select(name, clientYaml(), streams);
+        if (selects) {
+            ContextCommand.select(name, clientYaml(), streams);
+        } else {
+            streams.out()
+                    .println("context " + name + ": not selected, because " + ContextResolver.VARIABLE
+                            + " is set. Commands act as you only with --context " + name);
+        }
     }
 }

@@ -89,10 +89,6 @@ public final class NodeHttpClient implements AutoCloseable {
      *     no such node
      */
     public static NodeHttpClient create(ClientContext context, @Nullable String nodeId) {
-        return create(context, nodeId, CONNECT_TIMEOUT);
-    }
-
-    public static NodeHttpClient create(ClientContext context, @Nullable String nodeId, Duration connectTimeout) {
         Map<String, URI> addresses = new LinkedHashMap<>();
         for (Endpoint node : context.endpoints()) {
             if (node.httpsPort() > 0 && (nodeId == null || nodeId.equals(node.node()))) {
@@ -110,7 +106,7 @@ public final class NodeHttpClient implements AutoCloseable {
         boolean usesCertificate = context.certificate() != null && context.key() != null;
         HttpClient http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_2)
-                .connectTimeout(connectTimeout)
+                .connectTimeout(CONNECT_TIMEOUT)
                 .sslContext(tls(context))
                 .build();
         return new NodeHttpClient(addresses, http, usesCertificate ? null : context.tokenFile());

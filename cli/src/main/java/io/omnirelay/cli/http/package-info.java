@@ -1,4 +1,4 @@
-/** Sends plain HTTP requests to the nodes, for the console and for signing in. All other calls use the SDK. */
+/** Sends plain HTTP requests to the nodes, for the console. All other calls use the SDK. */
 @NullMarked
 package io.omnirelay.cli.http;
 

@@ -4,13 +4,16 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.FinishSignInRequest;
+import io.meshkit.v1.SignInServiceGrpc;
+import io.meshkit.v1.SignInTokens;
+import io.meshkit.v1.StartSignInRequest;
+import io.meshkit.v1.StartSignInResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,23 +31,28 @@ public final class BrowserFlow {
      * Returns the tokens.
      *
      * @param port the port to listen on, or 0 for a free one
+     * @param reauthenticates whether the provider must ask for the account even if the browser has a session there
      * @param showAddress receives the address that the person must open
      * @throws IOException if the port cannot be used
      */
-    public static Map<String, String> run(SignInClient client, int port, Consumer<String> showAddress)
+    public static SignInTokens run(SignInClient client, int port, boolean reauthenticates, Consumer<String> showAddress)
             throws IOException, InterruptedException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 0);
         // Browsers open connections in advance, which would block a single thread.
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.start();
         try {
-            Map<String, String> flow = new TreeMap<>();
-            flow.put("redirectUri", "http://127.0.0.1:" + server.getAddress().getPort() + PATH);
-            flow.putAll(client.take("start", flow));
-            String state = SignInClient.require(flow, "state");
+            StartSignInResponse started = client.take(
+                    SignInServiceGrpc.getStartSignInMethod(),
+                    StartSignInRequest.newBuilder()
+                            .setRedirectUri(
+                                    "http://127.0.0.1:" + server.getAddress().getPort() + PATH)
+                            .setReauthenticate(reauthenticates)
+                            .build());
+            String state = started.getFlow().getState();
             BlockingQueue<String> redirects = new LinkedBlockingQueue<>();
             server.createContext(PATH, exchange -> receive(exchange, state, redirects));
-            showAddress.accept(SignInClient.requireAddress(flow));
+            showAddress.accept(SignInClient.requireAddress(started.getUrl()));
             String query = redirects.poll(WAIT_MINUTES, TimeUnit.MINUTES);
             if (query == null) {
                 throw RegistryException.of(
@@ -52,8 +60,12 @@ public final class BrowserFlow {
                         "the sign-in was not completed within " + WAIT_MINUTES + " minutes",
                         "Try again. If your browser runs on another machine, run: omnirelay login --device");
             }
-            flow.put("query", query);
-            return client.take("finish", flow);
+            return client.take(
+                    SignInServiceGrpc.getFinishSignInMethod(),
+                    FinishSignInRequest.newBuilder()
+                            .setFlow(started.getFlow())
+                            .setQuery(query)
+                            .build());
         } finally {
             server.stop(0);
         }

@@ -2,9 +2,14 @@ package io.omnirelay.cli.signin;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.FinishDeviceSignInRequest;
+import io.meshkit.v1.FinishDeviceSignInResponse;
+import io.meshkit.v1.SignInServiceGrpc;
+import io.meshkit.v1.SignInTokens;
+import io.meshkit.v1.StartDeviceSignInRequest;
+import io.meshkit.v1.StartDeviceSignInResponse;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.function.BiConsumer;
 
 /** Signs in with a code that the person enters on another device (RFC 8628). */
@@ -19,24 +24,40 @@ public final class DeviceFlow {
      *
      * @param showCode receives the address that the person must open, and the code to enter there
      */
-    public static Map<String, String> run(SignInClient client, BiConsumer<String, String> showCode)
+    public static SignInTokens run(SignInClient client, BiConsumer<String, String> showCode)
             throws InterruptedException {
-        Map<String, String> flow = client.take("start-device", Map.of());
-        showCode.accept(SignInClient.requireAddress(flow), SignInClient.require(flow, "userCode"));
-        Map<String, String> code = Map.of("deviceCode", SignInClient.require(flow, "deviceCode"));
-        long intervalSeconds = Math.max(1, Long.parseLong(SignInClient.require(flow, "intervalSeconds")));
-        Instant end = Instant.now().plusSeconds(Long.parseLong(SignInClient.require(flow, "lifetimeSeconds")));
+        StartDeviceSignInResponse started = client.take(
+                SignInServiceGrpc.getStartDeviceSignInMethod(), StartDeviceSignInRequest.getDefaultInstance());
+        showCode.accept(SignInClient.requireAddress(started.getUrl()), started.getUserCode());
+        FinishDeviceSignInRequest poll = FinishDeviceSignInRequest.newBuilder()
+                .setFlow(started.getFlow())
+                .build();
+        long intervalSeconds = Math.max(1, started.getInterval().getSeconds());
+        Instant end = Instant.now().plusSeconds(started.getLifetime().getSeconds());
+        RegistryException outage = null;
         while (Instant.now().isBefore(end)) {
             Thread.sleep(Duration.ofSeconds(intervalSeconds));
-            Map<String, String> response = client.take("finish-device", code);
-            if (response.containsKey("token")) {
-                return response;
-            }
-            if (Boolean.parseBoolean(response.get("slowDown"))) {
+            try {
+                FinishDeviceSignInResponse response =
+                        client.take(SignInServiceGrpc.getFinishDeviceSignInMethod(), poll);
+                if (response.hasTokens()) {
+                    return response.getTokens();
+                }
+                outage = null;
+                intervalSeconds += response.getSlowDown() ? SLOW_DOWN_SECONDS : 0;
+            } catch (RegistryException e) {
+                if (!e.code().retryable()) {
+                    throw e;
+                }
+                outage = e;
                 intervalSeconds += SLOW_DOWN_SECONDS;
             }
         }
-        throw RegistryException.of(
-                ErrorCode.UNAUTHENTICATED, "the code has expired", "Get a new one with: omnirelay login --device");
+        throw outage != null
+                ? outage
+                : RegistryException.of(
+                        ErrorCode.UNAUTHENTICATED,
+                        "the code has expired",
+                        "Get a new one with: omnirelay login --device");
     }
 }

@@ -1,9 +1,13 @@
 package io.omnirelay.cli.signin;
 
+import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClientBuilder;
+import io.meshkit.v1.RefreshSignInRequest;
+import io.meshkit.v1.SignInServiceGrpc;
+import io.meshkit.v1.SignInTokens;
 import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
@@ -15,11 +19,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
 
 /**
  * The tokens that {@code omnirelay login} has stored beside a client.yaml. The ID token is the context's ordinary token
@@ -38,15 +40,23 @@ public final class SignIn {
     /** Java refuses a second lock on a file that the same process has locked. */
     private static final ReentrantLock PROCESS_LOCK = new ReentrantLock();
 
-    private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(30);
+    private static final Duration LOCK_WAIT_MAX = Duration.ofSeconds(60);
     private static final Duration LOCK_POLL = Duration.ofMillis(20);
 
     private final ClientContext context;
     private final Path tokenFile;
     private final Path stateFile;
 
-    /** The times are Unix ms on this machine's clock. The refresh token is empty if there is none. */
-    private record State(long refreshAtMs, long expiresAtMs, String refreshToken) {
+    /** The times are Unix ms on this machine's clock. The other values are as in {@link SignInTokens}. */
+    private record State(long refreshAtMs, long expiresAtMs, String refreshToken, String scope, String session) {
+        State retryingAt(long timeMs) {
+            return new State(Math.min(timeMs, expiresAtMs), expiresAtMs, refreshToken, scope, session);
+        }
+
+        State withoutRefreshToken() {
+            return new State(expiresAtMs, expiresAtMs, "", scope, session);
+        }
+
         boolean isDue() {
             return System.currentTimeMillis() >= refreshAtMs;
         }
@@ -77,10 +87,28 @@ public final class SignIn {
                 : Optional.empty();
     }
 
-    /** Stores the tokens of a new sign-in in the directory of the context's token file. */
-    public static void create(ClientContext context, Map<String, String> tokens) {
+    /**
+     * Stores the tokens of a new sign-in in the directory of the context's token file.
+     *
+     * @return the refresh token of the earlier sign-in if it can be revoked, or else an empty text. Within one session, a
+     *     provider may revoke the new tokens together with it.
+     */
+    public static String create(ClientContext context, SignInTokens tokens) {
         SignIn signIn = new SignIn(context, Objects.requireNonNull(context.tokenFile()));
-        signIn.withLock(true, () -> signIn.save(tokens));
+        StringBuilder obsolete = new StringBuilder();
+        signIn.withLock(true, () -> {
+            signIn.readIfPresent()
+                    .filter(earlier ->
+                            !earlier.session().isEmpty() && !earlier.session().equals(tokens.getSession()))
+                    .ifPresent(earlier -> obsolete.append(earlier.refreshToken()));
+            signIn.save(tokens);
+        });
+        return obsolete.toString();
+    }
+
+    /** Returns true after a logout. */
+    public boolean isSignedOut() {
+        return readIfPresent().isEmpty();
     }
 
     /** Returns the context's client builder. If its owner has signed in, the client refreshes the token. */
@@ -132,40 +160,32 @@ public final class SignIn {
             throw signedOut("your session has expired");
         }
         try (SignInClient client = new SignInClient(context)) {
-            save(client.take("refresh", Map.of("refreshToken", state.refreshToken())));
+            // A refresh must not be repeated on another node, so this finds one that answers.
+            var unused = client.describe();
+            save(client.take(
+                    SignInServiceGrpc.getRefreshSignInMethod(),
+                    RefreshSignInRequest.newBuilder()
+                            .setRefreshToken(state.refreshToken())
+                            .setScope(state.scope())
+                            .build()));
         } catch (RegistryException e) {
-            long expiresAtMs = state.expiresAtMs();
             boolean hasEnded = e.code() == ErrorCode.UNAUTHENTICATED;
-            write(
-                    hasEnded
-                            ? new State(expiresAtMs, expiresAtMs, "")
-                            : new State(
-                                    Math.min(System.currentTimeMillis() + RETRY_MS, expiresAtMs),
-                                    expiresAtMs,
-                                    state.refreshToken()));
+            write(hasEnded ? state.withoutRefreshToken() : state.retryingAt(System.currentTimeMillis() + RETRY_MS));
             if (state.isExpired()) {
                 String problem = "your token has expired, and refreshing it failed: "
                         + e.detail().getMessage();
-                // The code must be retryable, so that long-running commands outlast an outage of the provider.
+                // Both codes are retryable, so that long-running commands outlast the outage.
+                boolean isProviderAtFault =
+                        e.code() == ErrorCode.PROVIDER_UNAVAILABLE || e.code() == ErrorCode.PRECONDITION_FAILED;
                 throw hasEnded
                         ? signedOut(problem)
                         : RegistryException.of(
-                                ErrorCode.NO_QUORUM, problem, e.detail().getHint(), e);
+                                isProviderAtFault ? ErrorCode.PROVIDER_UNAVAILABLE : ErrorCode.NO_QUORUM,
+                                problem,
+                                e.detail().getHint(),
+                                e);
             }
         }
-    }
-
-    /**
-     * Forgets the refresh token, if there is one and the revoker returns true for it. The ID token stays until it
-     * expires.
-     */
-    public void revokeRefreshToken(Predicate<String> revoker) {
-        withLock(true, () -> {
-            State state = readIfPresent().orElse(null);
-            if (state != null && !state.refreshToken().isEmpty() && revoker.test(state.refreshToken())) {
-                write(new State(state.expiresAtMs(), state.expiresAtMs(), ""));
-            }
-        });
     }
 
     /** Deletes the tokens, and returns the refresh token, or an empty string if there is none. */
@@ -179,18 +199,27 @@ public final class SignIn {
         return refreshToken.toString();
     }
 
-    private void save(Map<String, String> tokens) throws IOException {
-        long lifetimeMs = Long.parseLong(SignInClient.require(tokens, "lifetimeMs"));
+    private void save(SignInTokens tokens) throws IOException {
+        long lifetimeMs = Durations.toMillis(tokens.getLifetime());
         long expiresAtMs = System.currentTimeMillis() + lifetimeMs;
-        String refreshToken = tokens.getOrDefault("refreshToken", "");
         // The token comes first, so that no reader finds the new times with the old token.
-        SecretFiles.write(tokenFile, SignInClient.require(tokens, "token") + "\n");
+        SecretFiles.write(tokenFile, tokens.getToken() + "\n");
         write(new State(
-                refreshToken.isEmpty() ? expiresAtMs : expiresAtMs - lifetimeMs / 3, expiresAtMs, refreshToken));
+                tokens.getRefreshToken().isEmpty() ? expiresAtMs : expiresAtMs - lifetimeMs / 3,
+                expiresAtMs,
+                tokens.getRefreshToken(),
+                tokens.getScope(),
+                tokens.getSession()));
     }
 
     private void write(State state) throws IOException {
-        SecretFiles.write(stateFile, state.refreshAtMs() + " " + state.expiresAtMs() + " " + state.refreshToken());
+        SecretFiles.write(
+                stateFile,
+                String.join(
+                        "\n",
+                        state.refreshAtMs() + " " + state.expiresAtMs() + " " + state.refreshToken(),
+                        state.scope(),
+                        state.session()));
     }
 
     private State read() {
@@ -200,10 +229,13 @@ public final class SignIn {
     /** A damaged file counts as a missing one, because the remedy is the same. */
     private Optional<State> readIfPresent() {
         try {
-            String[] parts = Files.readString(stateFile).split(" ", 3);
+            // The file of a sign-in with 0.7.0 has only the first line.
+            String[] lines = (Files.readString(stateFile) + "\n\n").split("\n", -1);
+            String[] parts = lines[0].split(" ", 3);
             return parts.length < 3
                     ? Optional.empty()
-                    : Optional.of(new State(Long.parseLong(parts[0]), Long.parseLong(parts[1]), parts[2]));
+                    : Optional.of(new State(
+                            Long.parseLong(parts[0]), Long.parseLong(parts[1]), parts[2], lines[1], lines[2]));
         } catch (NoSuchFileException | CharacterCodingException | NumberFormatException e) {
             return Optional.empty();
         } catch (IOException e) {

@@ -1,119 +1,73 @@
 package io.omnirelay.cli.signin;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParseException;
-import io.meshkit.api.ErrorCode;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
-import io.omnirelay.cli.http.NodeHttpClient;
-import io.omnirelay.transport.internal.formats.JsonTrees;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URLEncoder;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.DescribeSignInRequest;
+import io.meshkit.v1.DescribeSignInResponse;
+import io.meshkit.v1.EndSignInRequest;
+import io.meshkit.v1.SignInServiceGrpc;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-/** Calls the routes below {@code /meshkit/sign-in}, without a credential. Each takes and returns named values. */
+/** Calls the registry's SignInService, without a credential. */
 public final class SignInClient implements AutoCloseable {
-    private static final String PATH = "/meshkit/sign-in";
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final int RESPONSE_BYTES_MAX = 1 << 20;
+    /** Longer than a node waits for the provider. */
+    private static final CallSettings STEP = CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(40));
 
-    private final NodeHttpClient nodes;
+    private final MeshKitClient client;
 
     public SignInClient(ClientContext context) {
-        nodes = NodeHttpClient.create(
-                new ClientContext("", "", context.endpoints(), context.ca(), null, null, null), null, CONNECT_TIMEOUT);
+        client = new ClientContext("", "", context.endpoints(), context.ca(), null, null, null, context.transport())
+                .toBuilder()
+                        // A session, and finding the primary region, need a credential.
+                        .sessions(false)
+                        .followPrimary(false)
+                        .build();
     }
 
-    /** Returns the registry's clusterId and clusterName, and the issuer at which people sign in, if it has one. */
-    public Map<String, String> describe() {
-        return call("GET", PATH, Map.of());
+    public DescribeSignInResponse describe() {
+        return client.call(
+                SignInServiceGrpc.getDescribeSignInMethod(),
+                DescribeSignInRequest.getDefaultInstance(),
+                CallSettings.DEFAULT);
     }
 
-    public Map<String, String> take(String step, Map<String, String> parameters) {
-        String form = parameters.entrySet().stream()
-                .map(entry -> entry.getKey() + "=" + URLEncoder.encode(entry.getValue(), StandardCharsets.UTF_8))
-                .collect(Collectors.joining("&"));
-        return call("POST", PATH + "/" + step, Map.of("x-meshkit-sign-in", List.of(form)));
+    <Q extends Message, R extends Message> R take(MethodDescriptor<Q, R> step, Q request) {
+        return client.call(step, request, STEP);
     }
 
-    /** Has the provider revoke a refresh token. Returns false if it does not offer that. */
-    public boolean revoke(String refreshToken) {
-        return Boolean.parseBoolean(
-                take("revoke", Map.of("refreshToken", refreshToken)).get("revoked"));
-    }
-
-    /** Returns a value that the response must have. */
-    public static String require(Map<String, String> response, String name) {
-        String value = response.get(name);
-        if (value == null) {
-            throw notSupported();
+    /** Has the provider revoke a refresh token. Returns why it has not, or an empty text. */
+    public String revoke(String refreshToken) {
+        try {
+            var unused = describe();
+            return take(
+                                    SignInServiceGrpc.getEndSignInMethod(),
+                                    EndSignInRequest.newBuilder()
+                                            .setRefreshToken(refreshToken)
+                                            .build())
+                            .getRevoked()
+                    ? ""
+                    : "the provider does not offer that, or has refused it";
+        } catch (RegistryException e) {
+            return e.detail().getMessage();
         }
-        return value;
     }
 
     /** Returns the address that the person must open. The system would start a program for another kind of URL. */
-    static String requireAddress(Map<String, String> response) {
-        String url = require(response, "url");
+    static String requireAddress(String url) {
         if (!url.matches("https?://[!-~]+")) {
-            throw notSupported();
+            throw RegistryException.precondition(
+                    "the provider's address for signing in is not that of a web page",
+                    "Have an administrator check the issuer in the nodes' authentication settings.");
         }
         return url;
     }
 
-    private Map<String, String> call(String method, String path, Map<String, List<String>> headers) {
-        try {
-            HttpResponse<InputStream> response = nodes.send(null, method, path, headers, new byte[0]);
-            Map<String, String> values;
-            try (InputStream body = response.body()) {
-                values = parse(new String(body.readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8));
-            }
-            if (response.statusCode() == 200) {
-                return values;
-            }
-            ErrorCode code = ErrorCode.ofName(require(values, "code"));
-            throw code == ErrorCode.NOT_FOUND
-                    ? notSupported()
-                    : RegistryException.of(code, require(values, "detail"), values.getOrDefault("hint", ""));
-        } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.NO_QUORUM,
-                    String.valueOf(e.getMessage()),
-                    "Check that the registry is running, that the address has its HTTPS port, and that its CA is"
-                            + " trusted. For a first sign-in, specify the CA with --ca FILE.",
-                    e);
-        }
-    }
-
-    private static Map<String, String> parse(String json) {
-        Map<String, String> values = new TreeMap<>();
-        try {
-            for (Map.Entry<String, JsonElement> member :
-                    JsonTrees.parse(json).getAsJsonObject().entrySet()) {
-                if (member.getValue().isJsonPrimitive()) {
-                    values.put(member.getKey(), member.getValue().getAsString());
-                }
-            }
-        } catch (JsonParseException | IllegalStateException e) {
-            throw notSupported();
-        }
-        return values;
-    }
-
-    private static RegistryException notSupported() {
-        return RegistryException.precondition(
-                "the server does not support signing in",
-                "Check that the address has the HTTPS port of a registry, and that its nodes run version 0.7.0 or later.");
-    }
-
     @Override
     public void close() {
-        nodes.close();
+        client.close();
     }
 }

@@ -16,12 +16,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,89 +33,33 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SignInIT {
-    private static final int NODE_PORT = TestPorts.base(1);
     private static final int PROVIDER_PORT = TestPorts.base(1);
-    private static final String CONSOLE = "https://node.localhost:" + NODE_PORT + "/console";
-    private static final Path HOME = Path.of(System.getProperty("omnirelay.home"));
-    private static final List<Process> PROCESSES = new ArrayList<>();
 
     @TempDir
     static Path directory;
 
+    private static SignInSite site;
     private static Browser browser;
     private static Running provider;
     private static Cli admin;
 
-    private record Running(Process process, Path log) {
-        static Running start(ProcessBuilder builder) throws IOException {
-            Path log = directory.resolve(PROCESSES.size() + ".log");
-            PROCESSES.add(builder.redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start());
-            return new Running(PROCESSES.getLast(), log);
-        }
-
-        String output() throws IOException {
-            return Files.readString(log);
-        }
-
-        List<String> matches(String regex) throws IOException {
-            return Pattern.compile(regex)
-                    .matcher(output())
-                    .results()
-                    .map(MatchResult::group)
-                    .toList();
-        }
-
-        String await(String regex) throws IOException {
-            Await.until(regex, () -> !matches(regex).isEmpty() || !process.isAlive());
-            assertThat(output()).containsPattern(regex);
-            return matches(regex).getFirst();
-        }
-
-        String awaitSuccess() throws Exception {
-            int exitCode = process.waitFor();
-            assertThat(exitCode).as(output()).isZero();
-            return output();
-        }
-    }
-
     /** Somebody with a state directory of their own, which is empty at first. */
     private record Person(String subject) {
-        Path state() {
-            return directory.resolve(subject.replace('|', '-'));
-        }
 
         Path file(String name) {
-            return state().resolve("sign-ins/local").resolve(name);
+            return site.state(subject).resolve("sign-ins/local").resolve(name);
         }
 
         Cli cli() {
-            return new Cli(state());
+            return site.cli(subject);
         }
 
         Running start(String... arguments) throws IOException {
-            return Running.start(command(arguments));
-        }
-
-        ProcessBuilder command(String... arguments) {
-            ProcessBuilder command = new ProcessBuilder(
-                    Stream.concat(Stream.of(HOME.resolve("bin/omnirelay").toString()), Stream.of(arguments))
-                            .toList());
-            command.environment().keySet().removeAll(List.of("DISPLAY", "WAYLAND_DISPLAY", "OMNIRELAY_CONTEXT"));
-            command.environment().put("OMNIRELAY_STATE_DIR", state().toString());
-            return command;
-        }
-
-        Running startLogin(String... options) throws IOException {
-            String ca = directory.resolve("admin/quorum/tls/ca.pem").toString();
-            return start(Stream.concat(
-                            Stream.of("login", "--server", "127.0.0.1:" + NODE_PORT, "--ca", ca), Stream.of(options))
-                    .toArray(String[]::new));
+            return site.start(site.command(subject, arguments));
         }
 
         String login() throws Exception {
-            Running login = startLogin("--port", Integer.toString(PROVIDER_PORT + 1));
+            Running login = site.startLogin(subject, "--port", Integer.toString(PROVIDER_PORT + 1));
             String address = login.await("http://\\S+\\n").strip();
             URI stray = URI.create("http://127.0.0.1:" + (PROVIDER_PORT + 1) + "/callback?code=x&state=y");
             try (HttpClient http = HttpClient.newHttpClient()) {
@@ -155,39 +96,32 @@ class SignInIT {
                 Path.of("src/test/npm/provider.js"),
                 installed.resolve("provider.js"),
                 StandardCopyOption.REPLACE_EXISTING);
-        provider = Running.start(new ProcessBuilder("node", "provider.js", Integer.toString(PROVIDER_PORT), CONSOLE)
+        site = new SignInSite(directory);
+        provider = site.start(new ProcessBuilder("node", "provider.js", Integer.toString(PROVIDER_PORT), site.console())
                 .directory(installed.toFile()));
         provider.await("listening");
-        Person operator = new Person("admin");
-        admin = operator.cli();
-        ProcessBuilder up = operator.command(
-                "quorum", "up", "--nodes", "1", "--base-port", Integer.toString(NODE_PORT), "--wait", "180");
-        up.environment()
-                .putAll(Map.of(
-                        "OMNIRELAY_SERVER_JAVA_OPTS", Cli.NODE_OPTIONS,
-                        "OMNIRELAY_AUTHENTICATION_ISSUERS_0_NAME", "corp",
-                        "OMNIRELAY_AUTHENTICATION_ISSUERS_0_ISSUER", "http://127.0.0.1:" + PROVIDER_PORT,
-                        "OMNIRELAY_AUTHENTICATION_ISSUERS_0_CLIENT_ID", "meshkit",
-                        "OMNIRELAY_AUTHENTICATION_JWT_CLOCK_SKEW_MS", "2000"));
-        Running.start(up).awaitSuccess();
-        admin.ok("mesh", "access", "bindings", "create", "--group", "jwt.corp:Platform Team", "--role", "mesh.operate");
+        site.startNode(
+                "http://127.0.0.1:" + PROVIDER_PORT, Map.of("OMNIRELAY_AUTHENTICATION_JWT_CLOCK_SKEW_MS", "2000"));
+        admin = site.cli("admin");
+        admin.ok("mesh", "access", "grant", "--group", "jwt.corp:Platform Team", "--as", "operator");
     }
 
     @AfterAll
     static void stop() throws InterruptedException {
-        for (Process process : PROCESSES) {
-            process.destroyForcibly().waitFor();
-        }
         if (browser != null) {
             browser.close();
         }
-        if (admin != null) {
-            admin.run("quorum", "down");
+        if (site != null) {
+            site.close();
         }
     }
 
-    private static void visitAsStranger(String address) {
+    private static void visitAsStranger(String address) throws InterruptedException {
         browser.call("Network.clearBrowserCookies", "{}");
+        browser.visit(site.console());
+        browser.await("document.querySelector('main')");
+        browser.eval("[sessionStorage.clear(), localStorage.clear()]");
+        browser.visit("about:blank");
         browser.visit(address);
     }
 
@@ -234,7 +168,7 @@ class SignInIT {
     @Test
     void deviceFlow_isUsedWithoutAScreen_andAWatchOutlivesItsToken() throws Exception {
         Person bob = new Person("brief-bob");
-        Running login = bob.startLogin();
+        Running login = site.startLogin(bob.subject());
         visitAsStranger(login.await("http://\\S+\\n").strip());
         browser.awaitText(login.await("[A-Z]{4}-[A-Z]{4}"));
         browser.press("Continue");
@@ -253,11 +187,11 @@ class SignInIT {
 
     @Test
     void console_signsIn_outlivesItsToken_andSignsOut() throws Exception {
-        visitAsStranger(CONSOLE + "#mesh");
+        visitAsStranger(site.console() + "#mesh");
         browser.press("Sign in with your company account");
         new Person("brief-carol").enterPassword();
         browser.awaitText("brief-carol@example.com");
-        assertThat(browser.eval("location.href")).isEqualTo(CONSOLE + "#mesh");
+        assertThat(browser.eval("location.href")).isEqualTo(site.console() + "#mesh");
 
         String firstToken = browser.eval("sessionStorage['meshkit.token']");
         String whoAmI = "fetch('meshkit/access/whoami', {headers: {authorization: 'Bearer " + firstToken + "'}})";
@@ -269,9 +203,62 @@ class SignInIT {
 
         int revocations = provider.matches("revoked").size();
         browser.press("Log out");
+        browser.press("Yes, sign me out");
+        browser.awaitText("Sign-out Success");
+        browser.visit(site.console());
         browser.awaitText("Sign in with your company account");
         assertThat(browser.eval("Object.keys(sessionStorage).join()")).isEqualTo("meshkit.tab");
-        assertThat(provider.matches("revoked")).hasSize(revocations + 1);
+        assertThat(provider.matches("revoked")).hasSizeGreaterThan(revocations);
+    }
+
+    @Test
+    void logout_reachesOtherTabs_andTheNextPersonNeedsAPassword_evenIfTheProvidersSessionHasStayed() throws Exception {
+        visitAsStranger(site.console());
+        browser.press("Sign in with your company account");
+        new Person("erin").enterPassword();
+        browser.awaitText("erin@example.com");
+
+        browser.call(
+                "Runtime.evaluate", "{\"userGesture\":true,\"expression\":\"window.other = open(location.href), 0\"}");
+        browser.await("other.document.body?.innerText.includes('erin@example.com')");
+        browser.eval(
+                "[...other.document.querySelectorAll('button')].find(button => button.innerText === 'Log out').click()");
+        // A tab in the background draws nothing.
+        browser.call("Page.bringToFront", "{}");
+        browser.awaitText("Sign in with your company account");
+
+        browser.press("Sign in with your company account");
+        browser.await("document.querySelector('[name=password]')");
+    }
+
+    @Test
+    void personWithoutABinding_seesWhoTheyAre_andIsShownByNameOnceTheyHaveOne() throws Exception {
+        visitAsStranger(site.console());
+        browser.press("Sign in with your company account");
+        new Person("guest-7").enterPassword();
+        browser.awaitText("omnirelay mesh access grant jwt.corp:guest-7 --as reader");
+        assertThat(browser.text()).contains("guest-7@example.com", "jwt.corp:Guests");
+
+        admin.ok("mesh", "access", "grant", "jwt.corp:guest-7", "--as", "operator", "--config", "menu");
+        browser.await("!document.body.innerText.includes('No access yet')");
+        browser.eval(
+                "fetch('meshkit/config/menu', {method: 'PUT', body: JSON.stringify({document: {}}), headers:"
+                        + " {'content-type': 'application/json', authorization: 'Bearer ' + sessionStorage['meshkit.token']}})");
+        assertThat(admin.ok("mesh", "config", "history", "menu")).contains("guest-7@example.com (jwt.corp:guest-7)");
+        assertThat(admin.ok("mesh", "access", "tokens", "list")).doesNotContain("guest-7");
+        browser.visit(site.console() + "#config");
+        browser.awaitText("by guest-7@example.com (jwt.corp:guest-7)");
+    }
+
+    @Test
+    void login_isRefused_ifAVariableWouldKeepCommandsWithAnotherCredential() throws Exception {
+        ProcessBuilder login = site.command("frank", "login", "--device", "--name", "me");
+        login.environment()
+                .put("OMNIRELAY_CONTEXT", site.state("admin").resolve("quorum").toString());
+        Running running = site.start(login);
+
+        assertThat(running.process().waitFor()).isEqualTo(6);
+        assertThat(running.output()).contains("later commands would not act as you");
     }
 
     @Test
@@ -286,11 +273,11 @@ class SignInIT {
 
         dave.setTimes(0, 0);
         assertThat(dave.cli().run("mesh", "peers", "list").err())
-                .contains("your token has expired", "is not available", "try again later");
+                .contains("PROVIDER_UNAVAILABLE", "your token has expired", "is not available");
         assertThat(dave.cli().run("login").err()).contains("is not available");
         assertThat(dave.cli().run("logout").err()).contains("deleted but not revoked");
         admin.ok("mesh", "peers", "list");
-        browser.visit(CONSOLE);
+        visitAsStranger(site.console());
         browser.press("Sign in with your company account");
         browser.awaitText("is not available");
     }

@@ -2,31 +2,51 @@ package io.omnirelay.cli.signin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.util.Durations;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
+import io.meshkit.v1.SignInTokens;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SignInTest {
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void revokeRefreshToken_forgetsItOnlyIfRevoked_andKeepsTheIdToken(boolean isRevoked, @TempDir Path directory) {
-        Path tokenFile = directory.resolve(SignIn.TOKEN_FILE);
+    @TempDir
+    Path directory;
+
+    private ClientContext context() {
         Endpoint node = new Endpoint("node-1", "localhost", 1, 2);
-        ClientContext context = new ClientContext("local", "", List.of(node), null, null, null, tokenFile);
-        SignIn.create(context, Map.of("token", "id", "refreshToken", "old", "lifetimeMs", "3600000"));
-        SignIn signIn = SignIn.of(context).orElseThrow();
+        return new ClientContext("local", "", List.of(node), null, null, null, directory.resolve(SignIn.TOKEN_FILE));
+    }
 
-        List<String> offered = new ArrayList<>();
-        signIn.revokeRefreshToken(token -> offered.add(token) && isRevoked);
+    private String signIn(String refreshToken, String session) {
+        return SignIn.create(
+                context(),
+                SignInTokens.newBuilder()
+                        .setToken("id")
+                        .setRefreshToken(refreshToken)
+                        .setSession(session)
+                        .setLifetime(Durations.fromHours(1))
+                        .build());
+    }
 
-        assertThat(offered).containsExactly("old");
-        assertThat(tokenFile).hasContent("id");
-        assertThat(signIn.remove()).isEqualTo(isRevoked ? "" : "old");
+    @Test
+    void newSignIn_givesUpTheEarlierRefreshToken_onlyOfAnotherSession() {
+        assertThat(signIn("first", "a")).isEmpty();
+        assertThat(signIn("second", "a")).isEmpty();
+        assertThat(signIn("third", "b")).isEqualTo("second");
+    }
+
+    @Test
+    void signInOfRelease7_isStillRead() throws IOException {
+        signIn("new", "a");
+        Files.writeString(directory.resolve("refresh-token"), Long.MAX_VALUE + " " + Long.MAX_VALUE + " old");
+        SignIn signIn = SignIn.of(context()).orElseThrow();
+
+        assertThat(signIn.remove()).isEqualTo("old");
+        assertThat(signIn.isSignedOut()).isTrue();
     }
 }

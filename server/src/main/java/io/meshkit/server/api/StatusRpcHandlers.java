@@ -18,6 +18,7 @@ import io.meshkit.v1.CreateSnapshotResponse;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetTransportStatsRequest;
+import io.meshkit.v1.GroupsProblem;
 import io.meshkit.v1.ListDowngradeEventsRequest;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.WhoAmIRequest;
@@ -65,6 +66,9 @@ public record StatusRpcHandlers(
                 .setTime(Times.timestamp(nowMs));
         if (!credential.getDisplayName().isEmpty()) {
             response.setDisplayName(credential.getDisplayName());
+        }
+        if (credential.getGroupsProblem() != GroupsProblem.GROUPS_PROBLEM_UNSPECIFIED) {
+            response.setGroupsProblem(credential.getGroupsProblem());
         }
         if (credential.getExpiresAtMs() > 0) {
             response.setExpiresAt(Times.timestamp(credential.getExpiresAtMs()));

@@ -17,6 +17,7 @@ import io.omnirelay.transport.server.OmniRelayServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Installs everything that the client ports serve, behind the transport policy, the access check and admission control.
@@ -55,8 +56,10 @@ final class AdmittedEndpoints {
                 .reflectionGuard(policy)
                 .sessionGuard(admission.forSessions())
                 .sessionGuard(access)
-                .services(features.services.stream()
-                        .map(service -> ServerInterceptors.interceptForward(service, chain))
+                .services(Stream.concat(
+                                features.services.stream()
+                                        .map(service -> ServerInterceptors.interceptForward(service, chain)),
+                                Stream.of(ServerInterceptors.interceptForward(features.signIn, admission)))
                         .toList())
                 .start();
     }

@@ -48,6 +48,9 @@ final class FeatureContext {
     final Admission admission;
     final Authenticator authenticator;
 
+    /** The only service of the registry that needs no credential. */
+    final ServerServiceDefinition signIn;
+
     final RpcHandlers rpcs = new RpcHandlers();
 
     /** Plain HTTP routes that are not defined in the protos. Each needs a row in {@link RouteTable}. */
@@ -85,7 +88,7 @@ final class FeatureContext {
                 node.liveConfig().value("admission", AdmissionLimits::of), System::nanoTime, node.metrics());
         JwtIssuers issuers = JwtIssuers.start(node);
         authenticator = AuthenticationProviders.authenticator(node, clientState, nodeServices, issuers);
-        routes.addAll(issuers.signIn().routes(node.config()));
+        signIn = issuers.signIn().bind();
     }
 
     /**

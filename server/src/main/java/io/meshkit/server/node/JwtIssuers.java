@@ -9,7 +9,7 @@ import io.meshkit.server.security.jwt.JwtKeys;
 import io.meshkit.server.security.jwt.JwtProvider.TrustedIssuer;
 import io.meshkit.server.security.jwt.OidcFlows;
 import io.meshkit.server.security.jwt.SavedKeys;
-import io.meshkit.server.security.jwt.SignInRoutes;
+import io.meshkit.server.security.jwt.SignInService;
 import io.omnirelay.internal.secrets.Sha256;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The issuers whose JWTs a node accepts, and the routes with which people sign in at one of them. */
-record JwtIssuers(List<TrustedIssuer> trusted, SignInRoutes signIn) {
+/** The issuers whose JWTs a node accepts, and the service with which people sign in at one of them. */
+record JwtIssuers(List<TrustedIssuer> trusted, SignInService signIn) {
     /** Starts loading the issuers' keys. An unreadable key file fails the start; an unreachable issuer does not. */
     static JwtIssuers start(NodeContext node) throws ConfigException, IOException {
         List<TrustedIssuer> trusted = new ArrayList<>();
@@ -33,10 +33,10 @@ record JwtIssuers(List<TrustedIssuer> trusted, SignInRoutes signIn) {
                                     config -> config.jwtIssuers().get(index).rules()),
                     startKeys(node, jwt)));
             if (!jwt.rules().clientId().isEmpty()) {
-                flows = new OidcFlows(new IssuerClient(jwt.ca()), jwt.rules(), node.config());
+                flows = new OidcFlows(jwt, node.config());
             }
         }
-        return new JwtIssuers(List.copyOf(trusted), new SignInRoutes(flows));
+        return new JwtIssuers(List.copyOf(trusted), new SignInService(flows, node.config()));
     }
 
     private static JwtKeys startKeys(NodeContext node, ServerConfig.Jwt jwt) throws ConfigException, IOException {

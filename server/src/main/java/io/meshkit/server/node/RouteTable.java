@@ -7,7 +7,6 @@ import io.meshkit.server.api.console.ConsoleFiles;
 import io.meshkit.server.discovery.PrometheusTargets;
 import io.meshkit.server.security.admission.CallKind;
 import io.meshkit.server.security.admission.RouteRule;
-import io.meshkit.server.security.jwt.SignInRoutes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +24,6 @@ public final class RouteTable {
                 // Its cost is small and constant, and a fleet could not join while it was refused.
                 open("/meshkit/bootstrap/anchor", CallKind.HEALTH),
                 open("/", CallKind.SMALL),
-                open(SignInRoutes.PATH, CallKind.SMALL),
                 scoped("GET", "/healthz", CallKind.HEALTH, Scope.SCOPE_OBSERVE),
                 scoped("GET", "/metrics", CallKind.METRICS, Scope.SCOPE_OBSERVE),
                 scoped("GET", "/openapi.json", CallKind.LIST, Scope.SCOPE_OBSERVE),
@@ -33,7 +31,6 @@ public final class RouteTable {
                 scoped("GET", "/omnirelay/control/tls", CallKind.SMALL, Scope.SCOPE_OBSERVE),
                 scoped("POST", "/omnirelay/control/tls", CallKind.ADMINISTRATION, Scope.SCOPE_ADMIN),
                 new RouteRule("GET", PrometheusTargets.PATH, CallKind.SCAN, PrometheusTargets.RULE)));
-        SignInRoutes.stepPaths().forEach(path -> rules.add(new RouteRule("POST", path, CallKind.SMALL, null)));
         ConsoleFiles.routes().forEach(file -> rules.add(open(file.path(), CallKind.SMALL)));
         return List.copyOf(rules);
     }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.api.AnnotationsProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.meshkit.v1.SignInServiceGrpc;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,10 +44,11 @@ class OpenApiContractTest {
     }
 
     @Test
-    void services_areAllOfTheContract() throws IOException {
+    void services_areAllOfTheContract_thatNeedACredential() throws IOException {
         try (InputStream set = getClass().getClassLoader().getResourceAsStream(ProtoComments.RESOURCE)) {
             Set<String> contract = FileDescriptorSet.parseFrom(set).getFileList().stream()
                     .flatMap(file -> file.getServiceList().stream().map(s -> file.getPackage() + "." + s.getName()))
+                    .filter(service -> !service.equals(SignInServiceGrpc.SERVICE_NAME))
                     .collect(Collectors.toSet());
             assertThat(ContractServices.SERVICES)
                     .extracting(ServiceDescriptor::getFullName)

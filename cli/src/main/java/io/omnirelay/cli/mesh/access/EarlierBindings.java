@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.summaries.RecordSummaries;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RevokeAccessRequest;
 import io.omnirelay.cli.common.Session;
@@ -36,9 +37,24 @@ final class EarlierBindings {
 
     /** @param areRequired false if the grant may proceed although the caller may not list bindings */
     static EarlierBindings find(
-            Session session, String principal, List<Binding> newBindings, boolean areRequired, Streams streams) {
+            Session session,
+            String principal,
+            boolean isGroup,
+            List<Binding> newBindings,
+            boolean areRequired,
+            Streams streams) {
         try {
-            return new EarlierBindings(session, newBindings, PrincipalAccess.listBindings(session.client(), principal));
+            return new EarlierBindings(
+                    session,
+                    newBindings,
+                    isGroup
+                            ? session.client()
+                                    .access()
+                                    .bindings(ListBindingsRequest.newBuilder()
+                                            .setGroup(principal)
+                                            .build())
+                                    .toList()
+                            : PrincipalAccess.listBindings(session.client(), principal));
         } catch (RegistryException e) {
             if (areRequired || e.code() != ErrorCode.FORBIDDEN) {
                 throw e;
@@ -82,8 +98,8 @@ final class EarlierBindings {
                 .toList();
         if (!others.isEmpty()) {
             throw RegistryException.precondition(
-                    "nothing was granted, because the new token would also have the earlier bindings of " + principal
-                            + ": " + String.join(", ", others),
+                    "nothing was granted, because " + principal + " would also keep its earlier bindings: "
+                            + String.join(", ", others),
                     "Add --replace to revoke them, or --add to keep them.");
         }
     }

@@ -30,6 +30,7 @@ import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
 import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
@@ -63,6 +64,7 @@ import picocli.CommandLine.ParentCommand;
         name = "grant",
         description = {
             "Grants a team access: creates bindings, issues a token, and writes the connection files.",
+            "Without --context-out, it issues no token. That is for a group, or a principal that signs in or has a JWT.",
             "--namespace, --cluster, --config and --lock each grant access separately. For finer control, use bindings"
                     + " create and tokens create."
         })
@@ -104,6 +106,11 @@ public final class TeamCommand implements Callable<Integer> {
     String principal;
 
     @Option(
+            names = "--group",
+            description = "PRINCIPAL is a group, such as jwt.corp:platform, whose members get the access.")
+    boolean isGroup;
+
+    @Option(
             names = "--as",
             paramLabel = "JOB",
             description =
@@ -137,7 +144,8 @@ public final class TeamCommand implements Callable<Integer> {
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            description = "How long the access is valid: 1s to 366d. Default: 30d, or 12h for ci.")
+            description =
+                    "How long the access is valid: 1s to 366d. Default: 30d, or 12h for ci; unlimited without a token.")
     @Nullable
     String lifetime;
 
@@ -165,9 +173,9 @@ public final class TeamCommand implements Callable<Integer> {
     @Option(
             names = "--context-out",
             paramLabel = "DIR",
-            required = true,
             description = "Directory for client.yaml, the token and the CA certificate. Only the team should be"
                     + " able to read it.")
+    @Nullable
     Path directory;
 
     @Option(
@@ -182,31 +190,19 @@ public final class TeamCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         checkOptions();
-        Duration validity = lifetime != null
-                ? OptionValues.duration("--for", lifetime)
-                : accessKind == null ? DEFAULT_LOCK_VALIDITY : accessKind.lifetime;
-        ClientContext adminContext = Session.load(
-                ContextResolver.resolve(accessCommand.mesh.global().context(), accessCommand.mesh.streams())
-                        .requireReadable());
-        Path target = directory.toAbsolutePath().normalize();
+        Duration requested = lifetime == null ? null : OptionValues.duration("--for", lifetime);
         Streams streams = accessCommand.mesh.streams();
         try (Session session = accessCommand.mesh.session()) {
             List<Binding> templates = buildBindings();
-            boolean isRenewable = shouldBeRenewable();
-            requireWritable(target);
-            requireNoOtherCredential(target, adminContext);
-            // The expiry of a renewable token limits the access, so its bindings need none.
-            List<Binding> rights = setRights(session, forPrincipal(session, templates, isRenewable ? null : validity));
-            if (dryRun) {
-                streams.out().println("dry run, " + principal + " would get a token, and have these bindings:");
+            if (directory == null) {
+                grantWithoutToken(session, templates, requested);
             } else {
-                AccessToken token = issueToken(session, validity, isRenewable, adminContext, target);
-                streams.out()
-                        .println(principal + " may connect until " + Timestamps.toString(token.getExpiresAt())
-                                + ": omnirelay mesh whoami --context " + ShellWord.quote(target.toString()));
-                streams.out().println(AccessTexts.describeRenewal(token));
+                grantWithToken(
+                        session,
+                        templates,
+                        requested,
+                        directory.toAbsolutePath().normalize());
             }
-            RecordGroup.BINDINGS.table().print(rights, streams);
             IsolationChecks.noteOpenServices(session, templates, streams::note);
         } catch (RegistryException e) {
             if (!e.detail().getField().equals("options.approvalId")) {
@@ -221,6 +217,42 @@ public final class TeamCommand implements Callable<Integer> {
         return 0;
     }
 
+    private void grantWithToken(Session session, List<Binding> templates, @Nullable Duration requested, Path target) {
+        Duration validity =
+                requested != null ? requested : accessKind == null ? DEFAULT_LOCK_VALIDITY : accessKind.lifetime;
+        Streams streams = accessCommand.mesh.streams();
+        ClientContext adminContext =
+                Session.load(ContextResolver.resolve(accessCommand.mesh.global().context(), streams)
+                        .requireReadable());
+        boolean isRenewable = shouldBeRenewable();
+        requireWritable(target);
+        requireNoOtherCredential(target, adminContext);
+        // The expiry of a renewable token limits the access, so its bindings need none.
+        List<Binding> rights = setRights(session, forPrincipal(session, templates, isRenewable ? null : validity));
+        if (dryRun) {
+            streams.out().println("dry run, " + principal + " would get a token, and have these bindings:");
+        } else {
+            AccessToken token = issueToken(session, validity, isRenewable, adminContext, target);
+            streams.out()
+                    .println(principal + " may connect until " + Timestamps.toString(token.getExpiresAt())
+                            + ": omnirelay mesh whoami --context " + ShellWord.quote(target.toString()));
+            streams.out().println(AccessTexts.describeRenewal(token));
+        }
+        RecordGroup.BINDINGS.table().print(rights, streams);
+    }
+
+    /** The issuer decides how long its people have access, so the bindings expire only with --for. */
+    private void grantWithoutToken(Session session, List<Binding> templates, @Nullable Duration validity) {
+        List<Binding> rights = setRights(session, forPrincipal(session, templates, validity));
+        Streams streams = accessCommand.mesh.streams();
+        streams.out()
+                .println(Visible.escapeLine(
+                        dryRun
+                                ? "dry run, " + principal + " would have these bindings:"
+                                : principal + " has these bindings:"));
+        RecordGroup.BINDINGS.table().print(rights, streams);
+    }
+
     /**
      * Creates the bindings, and revokes the earlier ones for {@code --replace}. This precedes the token, so that a
      * failure leaves no credential with more rights than were meant.
@@ -229,7 +261,7 @@ public final class TeamCommand implements Callable<Integer> {
      */
     private List<Binding> setRights(Session session, List<Binding> bindings) {
         Streams streams = accessCommand.mesh.streams();
-        EarlierBindings earlier = EarlierBindings.find(session, principal, bindings, !add, streams);
+        EarlierBindings earlier = EarlierBindings.find(session, principal, isGroup, bindings, !add, streams);
         if (!replace && !add) {
             earlier.requireNoOtherRights(principal);
         } else if (replace) {
@@ -268,7 +300,7 @@ public final class TeamCommand implements Callable<Integer> {
                             .setId(response.getToken().getId())
                             .build(),
                     TokenIssuer.REVOKE_OPTIONS);
-            throw contextNotWritable(directory, e);
+            throw contextNotWritable(target, e);
         }
         return response.getToken();
     }
@@ -296,7 +328,7 @@ public final class TeamCommand implements Callable<Integer> {
         try {
             ContextDirectory.checkWritable(target);
         } catch (IOException e) {
-            throw contextNotWritable(directory, e);
+            throw contextNotWritable(target, e);
         }
     }
 
@@ -312,7 +344,7 @@ public final class TeamCommand implements Callable<Integer> {
         if (isOther) {
             throw RegistryException.of(
                     ErrorCode.ALREADY_EXISTS,
-                    directory + " holds a credential other than that of " + principal + " for this quorum",
+                    target + " holds a credential other than that of " + principal + " for this quorum",
                     "Specify a new directory with --context-out.");
         }
     }
@@ -355,6 +387,13 @@ public final class TeamCommand implements Callable<Integer> {
     }
 
     private void checkOptions() {
+        if (isGroup && directory != null) {
+            throw OptionValues.conflict("--group", "--context-out");
+        }
+        // Names from other issuers have a prefix, so any other name needs a token of the registry.
+        if (directory == null && (renewable || (!isGroup && !principal.contains(":")))) {
+            throw OptionValues.missing("--context-out", "the directory for the token of " + principal);
+        }
         if (replace && add) {
             throw OptionValues.conflict("--replace", "--add");
         }
@@ -448,7 +487,9 @@ public final class TeamCommand implements Callable<Integer> {
     }
 
     private List<Binding> forPrincipal(Session session, List<Binding> templates, @Nullable Duration validity) {
-        Binding.Builder commonFields = Binding.newBuilder().setPrincipal(principal);
+        Binding.Builder commonFields = isGroup
+                ? Binding.newBuilder().setGroup(principal)
+                : Binding.newBuilder().setPrincipal(principal);
         if (validity != null) {
             commonFields.setExpiresAt(session.clock().fromNow(validity));
         }
@@ -470,13 +511,13 @@ public final class TeamCommand implements Callable<Integer> {
                 return bindings;
             }
         }
-        // The principal gets a token, so its name matches somebody. The registry may refuse a binding for peer roles,
+        // A principal that gets a token matches somebody. The registry may refuse a binding for peer roles,
         // so that comes first.
         return bindings.stream()
                 .sorted(Comparator.comparing(binding -> !ServiceRules.limitsPeerRoles(binding)))
                 .map(binding -> GrantAccessRequest.newBuilder()
                         .setBinding(binding)
-                        .setAllowUnknownSubject(true)
+                        .setAllowUnknownSubject(directory != null)
                         .build())
                 .map(request -> session.call(AccessServiceGrpc.getGrantAccessMethod(), request, options())
                         .getBinding())

@@ -40,6 +40,7 @@ public final class AccessTexts {
                         .clearRights()
                         .clearTime()
                         .clearFeatureLevel()
+                        .clearGroupsProblem()
                         .build(),
                 streams);
         if (identity.getRightsCount() > 0) {
@@ -47,6 +48,20 @@ public final class AccessTexts {
             Table<HeldRight>.Printer printer = RIGHTS.printer(streams);
             identity.getRightsList().forEach(printer::add);
             printer.finish();
+        }
+        noteGroupsProblem(identity, streams);
+    }
+
+    public static void noteGroupsProblem(WhoAmIResponse identity, Streams streams) {
+        switch (identity.getGroupsProblem()) {
+            case GROUPS_PROBLEM_OMITTED ->
+                streams.note(
+                        "the provider has omitted your groups from the token, probably because you have too many."
+                                + " An administrator can have it send only those that are assigned to the registry, or bind your principal");
+            case GROUPS_PROBLEM_NOT_TEXT ->
+                streams.note("the groups in your token are objects, which the registry ignores."
+                        + " An administrator can select one of their fields with groups-claim, such as groups.name");
+            case GROUPS_PROBLEM_UNSPECIFIED, UNRECOGNIZED -> {}
         }
     }
 

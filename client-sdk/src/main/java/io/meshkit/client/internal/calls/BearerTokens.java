@@ -9,6 +9,7 @@ import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.client.internal.threads.ApplicationCode.Registered;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.threads.Scheduler;
+import io.omnirelay.transport.Errors;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;
@@ -39,6 +40,7 @@ public final class BearerTokens {
     private static final long HUNG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int THREADS_MAX = 4;
+    private static final int TOKEN_BYTES_MAX = 65_536;
 
     private static final Pattern JWT_EXPIRY = Pattern.compile("\"exp\"\\s*:\\s*(\\d{1,12})");
 
@@ -181,6 +183,9 @@ public final class BearerTokens {
             String text = Objects.requireNonNull(
                             Objects.requireNonNull(supplier).get(), "the token is null")
                     .strip();
+            if (text.length() > TOKEN_BYTES_MAX) {
+                throw tooLarge("the token has " + text.length() + " bytes, which is more than any registry accepts");
+            }
             if (!text.isBlank()) {
                 last = new Token(text, System.nanoTime());
             }
@@ -188,6 +193,10 @@ public final class BearerTokens {
             outcome.complete(text);
         });
         return thrown == null ? outcome : CompletableFuture.failedFuture(thrown);
+    }
+
+    public static RegistryException tooLarge(String problem) {
+        return RegistryException.of(ErrorCode.LIMIT_EXCEEDED, problem, Errors.HEADERS_TOO_LARGE_HINT);
     }
 
     private static Metadata headers(String token) {

@@ -71,7 +71,8 @@ final class CallRetries {
     boolean mayRetry(Failure failure) {
         ErrorCode code = failure.code();
         if (failure.detail().getApplied() != Applied.APPLIED_UNKNOWN) {
-            return code.retryable();
+            // The provider may have taken the code or token that it did not answer for, and accepts each only once.
+            return code.retryable() && !(failure.fromNode() && code == ErrorCode.PROVIDER_UNAVAILABLE);
         }
         // An oversized response would be as large on every other node.
         if (!traits.isIdempotent() || code == ErrorCode.LIMIT_EXCEEDED) {

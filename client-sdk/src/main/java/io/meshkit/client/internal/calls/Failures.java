@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.client.http3.Http3ConnectException;
@@ -74,6 +75,13 @@ public final class Failures {
             return new Failure(Errors.of(status, trailers).detail(), true, true);
         }
         Throwable cause = status.getCause();
+        if (findCause(cause, Http2Exception.HeaderListSizeException.class) != null) {
+            return new Failure(
+                    BearerTokens.tooLarge("the request's headers exceed the limit of " + node.endpoint())
+                            .detail(),
+                    false,
+                    false);
+        }
         // The kernel still accepts connections for a node that hangs, so their handshakes time out.
         if (cause != null && TlsFailures.refusal(cause) == Refusal.TIMEOUT) {
             return new Failure(connectFailed(node, status), false, false);
@@ -255,9 +263,11 @@ public final class Failures {
                                 + " whether the client, the node or a proxy was shutting down."
                         : "The cause is in the client: " + status.getCause();
             case RESOURCE_EXHAUSTED ->
-                code == ErrorCode.LIMIT_EXCEEDED
-                        ? "Send or request less data in one call."
-                        : "Send fewer concurrent calls.";
+                code != ErrorCode.LIMIT_EXCEEDED
+                        ? "Send fewer concurrent calls."
+                        : description.matches(".*request (header|metadata).*")
+                                ? Errors.HEADERS_TOO_LARGE_HINT
+                                : "Send or request less data in one call.";
             case UNIMPLEMENTED -> "The node probably runs a version that does not support this call. Upgrade the node.";
             case UNAVAILABLE -> "Check the connection to the node, and check the quorum with omnirelay quorum status.";
             case INTERNAL -> "Check any proxy between the client and the node. If there is none, this may be a bug.";

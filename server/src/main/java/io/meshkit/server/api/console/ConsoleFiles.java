@@ -57,6 +57,7 @@ public final class ConsoleFiles {
             "map.js",
             "mesh.js",
             "navigation.js",
+            "norights.js",
             "overview.js",
             "parts.js",
             "peer.js",

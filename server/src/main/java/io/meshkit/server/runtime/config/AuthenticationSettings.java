@@ -1,6 +1,7 @@
 package io.meshkit.server.runtime.config;
 
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.oauth2.sdk.auth.Secret;
 import io.meshkit.domain.access.AccessChecks;
 import io.meshkit.domain.access.ExternalNames;
 import java.net.URI;
@@ -68,6 +69,10 @@ public final class AuthenticationSettings {
 
     private AuthenticationSettings() {}
 
+    public static final Setting<Boolean> END_SESSION = ALL.toggle("authentication.sign-in.end-session", true)
+            .means(
+                    "Whether logging out of the console opens the provider's page for ending its session. Turn it off if that page needs the ID token.");
+
     /** Returns the issuers whose JWTs are accepted. Invalid values are added to {@code problems}. */
     static List<ServerConfig.Jwt> parse(ResolvedSettings values, List<String> problems) {
         Set<JWSAlgorithm> algorithms = parseAlgorithms(values.get(ALGORITHMS), problems);
@@ -112,6 +117,7 @@ public final class AuthenticationSettings {
         String key = settings.issuer().key().replace("[]", "[" + index + "]").replaceFirst("\\.issuer$", "");
         String issuer = values.get(settings.issuer(), index);
         String clientId = values.get(settings.clientId(), index);
+        String secret = values.get(settings.clientSecret(), index);
         String audience = values.get(settings.audience(), index);
         Path file = values.getOrNull(settings.jwksFile(), index);
         String url = values.get(settings.jwksUrl(), index);
@@ -141,7 +147,8 @@ public final class AuthenticationSettings {
                         prefix),
                 file,
                 isSecureUrl(url) ? URI.create(url) : null,
-                values.getOrNull(settings.jwksCa(), index));
+                values.getOrNull(settings.jwksCa(), index),
+                secret.isEmpty() ? null : new Secret(secret));
     }
 
     private static void checkDistinct(ServerConfig.Jwt earlier, ServerConfig.Jwt later, List<String> problems) {

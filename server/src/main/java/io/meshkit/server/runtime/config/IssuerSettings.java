@@ -6,6 +6,7 @@ import java.nio.file.Path;
 record IssuerSettings(
         Setting<String> issuer,
         Setting<String> clientId,
+        Setting<String> clientSecret,
         Setting<String> audience,
         Setting<String> principalClaim,
         Setting<String> groupsClaim,
@@ -21,8 +22,11 @@ record IssuerSettings(
                         .means("Issuer (iss claim) whose JWTs are accepted. Use the same value on every node.")
                         .hazard("anyone with the issuer's keys can act as any principal that has the issuer's prefix"),
                 section.text(key + ".client-id", "")
-                        .means("The registry's public client at the issuer, with which people sign in. It is accepted"
+                        .means("The registry's client at the issuer, with which people sign in. It is accepted"
                                 + " as an audience. Only one issuer may have one."),
+                section.text(key + ".client-secret", "")
+                        .means(
+                                "The client's secret, if the issuer requires one. Only the nodes hold it, and never print it."),
                 section.text(key + ".audience", "")
                         .means("Audience that the aud claim must contain. Empty: cluster.id.")
                         .hazard("with a shared audience, tokens meant for other services are accepted here too"),
@@ -30,7 +34,8 @@ record IssuerSettings(
                         .means("The claim that names the principal.")
                         .hazard("people who can change the claim, as they often can email, get each other's rights"),
                 section.text(key + ".groups-claim", "groups")
-                        .means("The claim that names the groups: a string or a list of strings."),
+                        .means(
+                                "The claim that names the groups: a string or a list of strings. Dots select a nested claim, or a field of each object in a list."),
                 section.text(key + ".name-claims", "email,preferred_username,name")
                         .means("Claims for a display name, comma-separated. The audit history shows the first that a"
                                 + " token has."),
@@ -39,7 +44,7 @@ record IssuerSettings(
                 section.text(key + ".jwks-url", "")
                         .means("https URL of the issuer's JWK Set, instead of discovering it."),
                 section.path(key + ".jwks-ca", "")
-                        .means("PEM file of the CAs that verify the issuer's servers. Empty: the system's CAs."));
+                        .means("PEM file of the CAs that verify the issuer's servers. Empty: the host's CAs."));
     }
 
     /** Only the single issuer can be reloaded, because a reload cannot add or remove elements of a list. */

@@ -84,8 +84,13 @@ public final class ResolvedSettings {
         keys.addAll(other.values.keySet());
         return keys.stream()
                 .filter(key -> !textOrEmpty(key).equals(other.textOrEmpty(key)))
-                .map(key -> new Difference(key, textOrEmpty(key), other.textOrEmpty(key), isReloadable(key)))
+                .map(key -> new Difference(
+                        key, shown(key, textOrEmpty(key)), shown(key, other.textOrEmpty(key)), isReloadable(key)))
                 .toList();
+    }
+
+    private static String shown(String key, String text) {
+        return key.endsWith("-secret") && !text.isEmpty() ? "(hidden)" : text;
     }
 
     private String textOrEmpty(String key) {
@@ -117,7 +122,8 @@ public final class ResolvedSettings {
             for (String key : keysOf(setting)) {
                 RawSetting raw = values.get(key);
                 if (raw != null) {
-                    out.append(String.format(Locale.ROOT, "%-58s # %s%n", key + ": " + raw.text(), raw.origin()));
+                    out.append(String.format(
+                            Locale.ROOT, "%-58s # %s%n", key + ": " + shown(key, raw.text()), raw.origin()));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.meshkit.server.runtime.config;
 
+import com.nimbusds.oauth2.sdk.auth.Secret;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.SnapshotPolicy;
@@ -141,7 +142,8 @@ public record ServerConfig(
             JwtRules rules,
             @Nullable Path keysFile,
             @Nullable URI keysUrl,
-            @Nullable Path ca) {}
+            @Nullable Path ca,
+            @Nullable Secret clientSecret) {}
 
     public record Traces(URI endpoint, long sampledPerMillion) {}
 

@@ -45,7 +45,7 @@ public final class JwksSource {
 
     /** Returns a source that looks up the URL before each fetch, because the issuer may move its keys. */
     public static JwtKeys.Source discovered(String issuer, IssuerClient client) {
-        return () -> url(client.discover(issuer).getJWKSetURI(), client).fetch();
+        return () -> url(client.discover(issuer).endpoint("jwks_uri"), client).fetch();
     }
 
     /** Returns the public keys in the set that can verify signatures. */

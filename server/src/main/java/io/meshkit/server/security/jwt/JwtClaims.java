@@ -9,11 +9,14 @@ import io.meshkit.options.Scope;
 import io.meshkit.server.runtime.config.JwtRules;
 import io.meshkit.server.security.access.AuthenticationProvider.RefusedException;
 import io.meshkit.v1.Credential;
+import io.meshkit.v1.GroupsProblem;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class JwtClaims {
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._:-]{1,128}");
     private static final String SCOPE_PREFIX = "mesh.";
+    private static final String EMAIL = "email";
 
     private final JwtRules rules;
 
@@ -53,14 +57,7 @@ final class JwtClaims {
     }
 
     ValidatedClaims validate(JWTClaimsSet claims) throws RefusedException {
-        boolean isForClient =
-                !rules.clientId().isEmpty() && claims.getAudience().contains(rules.clientId());
-        if (!isForClient && !claims.getAudience().contains(rules.audience())) {
-            throw new RefusedException(
-                    "the JWT is for another audience",
-                    "Get a token whose aud claim contains the audience that the registry's settings have for its"
-                            + " issuer. The default is the registry's cluster.id.");
-        }
+        requireOurs(claims);
         Date expiry = claims.getExpirationTime();
         if (expiry == null || expiry.getTime() <= 0) {
             throw new RefusedException("the JWT has no expiration time", "Configure the issuer to set the exp claim.");
@@ -81,11 +78,18 @@ final class JwtClaims {
                             + " bytes of visible characters other than *. To use another claim, change the issuer's"
                             + " principal-claim in the registry's settings.");
         }
+        if (rules.principalClaim().equals(EMAIL) && hasUnverifiedEmail(claims)) {
+            throw new RefusedException(
+                    "the JWT's e-mail address is not verified",
+                    "Verify the address at the issuer, and get a new token. If you have signed in, run: omnirelay login");
+        }
+        List<Object> groups = valuesAt(claims.getClaims(), rules.groupsClaim()).toList();
         Credential credential = Credential.newBuilder()
                 .setMethod(Caller.JWT_METHOD)
                 .setId(id(claims))
                 .setDisplayName(displayName(claims))
-                .addAllGroups(groups(claims))
+                .addAllGroups(groupNames(groups))
+                .setGroupsProblem(groupsProblem(claims, groups))
                 .setExpiresAtMs(saturatedAdd(expiry.getTime(), rules.clockSkewMs()))
                 .setIssuedAtMs(earliestIssueMs(claims))
                 .setScopeMax(scopeMax(claims))
@@ -93,6 +97,58 @@ final class JwtClaims {
         Date notBefore = claims.getNotBeforeTime();
         return new ValidatedClaims(
                 new Caller(principal, credential), notBefore == null ? 0 : notBefore.getTime(), expiry.getTime());
+    }
+
+    private void requireOurs(JWTClaimsSet claims) throws RefusedException {
+        List<String> audiences = claims.getAudience();
+        if (!rules.audience().equals(rules.clientId()) && audiences.contains(rules.audience())) {
+            return;
+        }
+        if (rules.clientId().isEmpty() || !audiences.contains(rules.clientId())) {
+            throw new RefusedException(
+                    "the JWT is for another audience",
+                    "Get a token whose aud claim contains the audience that the registry's settings have for its"
+                            + " issuer. The default is the registry's cluster.id.");
+        }
+        // Keycloak adds our client to the audiences of other applications' tokens. See OpenID Connect Core, 3.1.3.7.
+        Object party = claims.getClaim("azp");
+        if (party == null ? audiences.size() > 1 : !party.equals(rules.clientId())) {
+            throw new RefusedException(
+                    "the JWT was issued to another application",
+                    "Get a token whose azp claim is the registry's client-id, for example with: omnirelay login");
+        }
+    }
+
+    /** Issuers that do not verify addresses omit the claim, and some send it as a text. */
+    private static boolean hasUnverifiedEmail(JWTClaimsSet claims) {
+        Object isVerified = claims.getClaim("email_verified");
+        return isVerified != null && !isVerified.toString().equals("true");
+    }
+
+    /** Follows a path such as {@code realm_access.roles} through objects and lists. A claim's own name may have dots too. */
+    private static Stream<Object> valuesAt(@Nullable Object value, String path) {
+        return switch (value) {
+            case null -> Stream.empty();
+            case Collection<?> list -> list.stream().flatMap(element -> valuesAt(element, path));
+            case Object leaf when path.isEmpty() -> Stream.of(leaf);
+            case Map<?, ?> object when object.containsKey(path) -> valuesAt(object.get(path), "");
+            case Map<?, ?> object ->
+                IntStream.range(0, path.length())
+                        .filter(index -> path.charAt(index) == '.')
+                        .boxed()
+                        .flatMap(dot -> valuesAt(object.get(path.substring(0, dot)), path.substring(dot + 1)));
+            default -> Stream.empty();
+        };
+    }
+
+    private GroupsProblem groupsProblem(JWTClaimsSet claims, List<Object> groups) {
+        if (groups.stream().anyMatch(Map.class::isInstance)) {
+            return GroupsProblem.GROUPS_PROBLEM_NOT_TEXT;
+        }
+        // See OpenID Connect Core, 5.6.2.
+        boolean isElsewhere =
+                claims.getClaim("_claim_names") instanceof Map<?, ?> names && names.containsKey(rules.groupsClaim());
+        return isElsewhere ? GroupsProblem.GROUPS_PROBLEM_OMITTED : GroupsProblem.GROUPS_PROBLEM_UNSPECIFIED;
     }
 
     /** If the issuer's clock is ahead, a JWT from before the end of a principal's access would seem to be newer. */
@@ -111,8 +167,8 @@ final class JwtClaims {
     }
 
     /** Returns the token's groups, prefixed and sorted. Omits those that no binding could name. */
-    private List<String> groups(JWTClaimsSet claims) {
-        return stringsIn(claims.getClaim(rules.groupsClaim()))
+    private List<String> groupNames(List<Object> groups) {
+        return stringsIn(groups)
                 .map(group -> rules.prefix() + group)
                 .filter(AccessChecks::isGroup)
                 .distinct()
@@ -124,6 +180,7 @@ final class JwtClaims {
 
     private String displayName(JWTClaimsSet claims) {
         return rules.nameClaims().stream()
+                .filter(name -> !name.equals(EMAIL) || !hasUnverifiedEmail(claims))
                 .map(name -> stringOrEmpty(claims.getClaim(name)).strip())
                 .filter(ExternalNames::isVisible)
                 .findFirst()

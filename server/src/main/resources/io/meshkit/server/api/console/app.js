@@ -3,17 +3,18 @@
 import {html, render} from './lit-html.js';
 import {afterDrawing, dialog} from './action.js';
 import {Answer} from './answer.js';
-import {forgetRights, get, hasToken, isToken, useToken} from './api.js';
+import {forgetRights, get, hasToken, isToken} from './api.js';
 import {count, who} from './format.js';
 import {followHealth, health, healthBanner, healthLabel, isDown, stopHealth} from './health.js';
 import {Live} from './live.js';
 import {menu, menuButton, VIEWS} from './navigation.js';
+import {NO_RIGHTS} from './norights.js';
 import {accessEnded, heading, noAccess, otherRelease} from './parts.js';
 import {canAll, hasView, useRights} from './rights.js';
 import {isPast} from './rows.js';
 import {canSearch, openSearch, searchDialog} from './search.js';
 import {drawBy, place, redraw, state} from './shell.js';
-import {finishSignIn, offersSignIn, signOut, startSignIn} from './signin.js';
+import {finishSignIn, hasMissedLogout, logOut, offersSignIn, signInWith, signOut, startSignIn} from './signin.js';
 import {useClusters} from './signs.js';
 
 const POLL_MS = 3000;
@@ -44,11 +45,15 @@ function closeView() {
 }
 
 /** Drops everything that the page holds, so that the next person sees nothing of it. */
-function forgetAll() {
+function forgetAll(nextAddress = '') {
   state.isLeaving = true;
   me = null;
   root.remove();
-  location.reload();
+  if (nextAddress) {
+    location.replace(nextAddress);
+  } else {
+    location.reload();
+  }
 }
 
 async function enter() {
@@ -137,7 +142,7 @@ const frame = (view, content) => html`
       ${connection()}
       ${live.revision ? html`<span class="revision" title="The number of the registry's latest change">Revision ${count(live.revision)}</span>` : ''}
       <span class="me" title=${me.principal}>${me.displayName ?? who(me.principal)}</span>
-      ${hasToken() ? html`<button type="button" @click=${leave}>Log out</button>` : ''}
+      ${hasToken() ? html`<button type="button" @click=${() => leave(logOut)}>Log out</button>` : ''}
     </div>
   </header>
   ${menu(view)}
@@ -168,7 +173,7 @@ const login = () => html`
       ${trouble.hint ? html`<p>${trouble.hint}</p>` : ''}
       ${trouble.status === 401 ? html`<p class="soft">This page uses the credential of <code>omnirelay console</code>. Restart that command with a valid one.</p>` : ''}
       <button type="button" @click=${enter}>Try again</button>
-      ${hasToken() ? html`<button type="button" @click=${leave}>Log out</button>` : ''}`}
+      ${hasToken() ? html`<button type="button" @click=${() => leave(logOut)}>Log out</button>` : ''}`}
   </main>`;
 
 function signInFailed(problem) {
@@ -184,20 +189,23 @@ async function submit(event) {
     redraw();
   } else {
     await signOut();
-    useToken(token);
+    signInWith(token);
     enter();
   }
 }
 
-async function leave() {
+/** @param endSession returns the address to go to, if any */
+async function leave(endSession) {
   // Revoking can take seconds, during which the page must show nothing and call nothing.
   me = null;
   root.remove();
   stopHealth();
   live?.stop();
-  await signOut();
-  forgetAll();
+  forgetAll(await endSession());
 }
+
+/** Only the tab in which the person has logged out goes to the provider. */
+const followLogout = () => hasMissedLogout() && leave(() => signOut().then(() => ''));
 
 /** The address names the view, so the browser cannot be left to jump by itself. */
 function skip(event) {
@@ -216,7 +224,7 @@ function draw() {
     return;
   }
   const view = Object.hasOwn(VIEWS, place().view) ? place().view : 'overview';
-  const next = hasView(view) ? VIEWS[view] : UNAVAILABLE;
+  const next = me.rights.length === 0 ? NO_RIGHTS : hasView(view) ? VIEWS[view] : UNAVAILABLE;
   if (next !== open) {
     closeView();
     open = next;
@@ -244,6 +252,9 @@ function draw() {
 drawBy(draw);
 addEventListener('hashchange', redraw);
 addEventListener('resize', redraw);
+addEventListener('storage', followLogout);
+addEventListener('pageshow', event => event.persisted && followLogout());
+document.addEventListener('visibilitychange', followLogout);
 addEventListener('scroll', () => isPast() && redraw(), {passive: true});
 // Limited or refused watches do not report every change that a view shows.
 setInterval(() => me && (!canAll('Watch') || live.state === 'refused') && !document.hidden && followRights(), POLL_MS);

@@ -5,7 +5,7 @@ import {button, changedRecords} from './action.js';
 import {activity, inWords} from './activities.js';
 import {Answer} from './answer.js';
 import {post, query} from './api.js';
-import {clock, plural, who} from './format.js';
+import {clock, person, plural} from './format.js';
 import {heading, linkTo} from './parts.js';
 import {canAll} from './rights.js';
 import {announce, place, redraw, replace} from './shell.js';
@@ -20,7 +20,7 @@ let applied = null;
 
 const pathOf = (id, word) => `meshkit/approvals/${encodeURIComponent(id)}:${word}`;
 
-const request = ({requester, verb}) => `${who(requester)} asks to ${activity(verb)}`;
+const request = ({requester, requesterName, verb}) => `${person(requester, requesterName)} asks to ${activity(verb)}`;
 
 /** The registry sends no changes to a viewer who could not make them, or if they cannot be made at all. */
 const content = ({approval, changes, problem}) => html`
@@ -58,20 +58,20 @@ const failure = ({id, problem}) => html`
 
 function card(review, me) {
   const {approval, approvalsMissing: missing} = review;
-  const {id, requester, approvedBy: votes} = approval;
+  const {id, requester, requesterName, approvedBy: votes} = approval;
   const isMine = requester === me.principal;
   return html`
     <section class="approval">
       <h2 class="long">${request(approval)}: ${linkTo('audit', {kind: 'approval', name: id}, id)}</h2>
       ${content(review)}
       <dl>
-        <dt>Requested by</dt><dd title=${requester}>${isMine ? 'you' : who(requester)}</dd>
+        <dt>Requested by</dt><dd title=${requester}>${isMine ? 'you' : person(requester, requesterName)}</dd>
         ${review.reason ? html`<dt>Reason</dt><dd>${review.reason}</dd>` : ''}
         ${review.changeTicket ? html`<dt>Ticket</dt><dd>${review.changeTicket}</dd>` : ''}
         <dt>Policies</dt><dd>${approval.policies.join(', ')}</dd>
         <dt>State</dt><dd>${review.problem ? html`<span class="bad">Cannot be applied now</span>` : missing ? `Needs ${plural(missing, 'more approval')}` : html`<span class="good">Approved</span>`}</dd>
         ${votes.length ? html`<dt>Approved by</dt><dd>${votes.map(vote => html`
-          <div title=${vote.principal}>${who(vote.principal)} <span class="soft">${clock(vote.at)}</span> ${vote.reason}</div>`)}</dd>` : ''}
+          <div title=${vote.principal}>${person(vote.principal, vote.name)} <span class="soft">${clock(vote.at)}</span> ${vote.reason}</div>`)}</dd>` : ''}
         <dt>Ends</dt><dd>${clock(approval.expiresAt)}</dd>
       </dl>
       ${isMine && !missing && !review.mayApply && !review.problem ? html`<p>Repeat the command that requested it, with <code>--approval ${id}</code>.</p>` : ''}
@@ -79,7 +79,7 @@ function card(review, me) {
         ? html`<p class="soft long">Your approval would not count. The policy must list <code>${me.principal}</code> or one of your groups as an approver.</p>` : ''}
       <div class="actions">
         ${review.mayApply ? html`<button type="button" class="main" ?disabled=${applied?.isBusy} @click=${() => apply(id)}>Apply change</button>` : ''}
-        ${button(decision(review, 'Approve', review.mayApprove, `You allow ${who(requester)} to apply exactly this change, once:`))}
+        ${button(decision(review, 'Approve', review.mayApprove, `You allow ${person(requester, requesterName)} to apply exactly this change, once:`))}
         ${button(decision(review, 'Reject', review.mayReject, 'The request is removed, and this change is not applied:'))}
       </div>
     </section>`;

@@ -3,7 +3,7 @@
 import {html} from './lit-html.js';
 import {activity, capitalized} from './activities.js';
 import {ownServices} from './catalog.js';
-import {clock, count, plural, who} from './format.js';
+import {clock, count, person, plural} from './format.js';
 import {diskProblems, health, healthLabel, isDown} from './health.js';
 import {wrongs} from './mesh.js';
 import {linkTo} from './parts.js';
@@ -85,8 +85,8 @@ const ofCluster = cluster => item('suspect', linkTo('mesh', {cluster: cluster.id
 
 const ofRegions = warning => item('left', linkTo('replication', {}, 'Replication:'), warning, 'Open it to see the regions, and what you can do.');
 
-const ofApproval = ({approval: {id, requester, verb}, mayApprove, mayApply}) => item('draining', linkTo('approvals', {q: id}, `Request ${id}`),
-    `of ${who(requester)} to ${activity(verb)} is ${mayApply ? 'approved' : 'waiting'}`,
+const ofApproval = ({approval: {id, requester, requesterName, verb}, mayApprove, mayApply}) => item('draining', linkTo('approvals', {q: id}, `Request ${id}`),
+    `of ${person(requester, requesterName)} to ${activity(verb)} is ${mayApply ? 'approved' : 'waiting'}`,
     mayApply ? 'Open it, and apply the change.' : mayApprove ? 'Open it, and approve or reject it.' : 'Someone else must approve or reject it.');
 
 /** A team that may discover other teams' services is not responsible for them. */

@@ -2,7 +2,7 @@
 
 import {html} from './lit-html.js';
 import {documentAnswers, documentDrawn, documentPage, formatOf} from './document.js';
-import {ago, count, matcherOf, who} from './format.js';
+import {ago, author, count, matcherOf} from './format.js';
 import {Live} from './live.js';
 import {accessEnded, heading} from './parts.js';
 import {namesFor, seesAll} from './rights.js';
@@ -19,7 +19,7 @@ const columns = [
   {title: 'Format', cell: each => each.format},
   {title: 'Version', class: 'wide', cell: each => count(each.meta.version)},
   {title: 'Labels', class: 'wide', cell: each => Object.entries(each.meta.labels).map(pair => pair.join('=')).join(', ')},
-  {title: 'Changed', cell: each => `${ago(each.meta.updatedAt)} by ${who(each.meta.updatedBy)}`},
+  {title: 'Changed', cell: each => `${ago(each.meta.updatedAt)} by ${author(each.meta)}`},
 ];
 
 function list({q = ''}) {

@@ -6,7 +6,7 @@ import {Answer} from './answer.js';
 import {may} from './api.js';
 import {appliedVersions} from './applied.js';
 import {merge, textDiff} from './diff.js';
-import {ago, clock, count, who} from './format.js';
+import {ago, author, clock, count} from './format.js';
 import {noAccess} from './parts.js';
 import {canOn, mightOn, namesFor} from './rights.js';
 import {announce, link, linkWith, place, redraw, redrawNow, state} from './shell.js';
@@ -151,7 +151,7 @@ function conflict(draft, current) {
   };
   return html`
     <div class="problem conflict">
-      <p role="alert"><b>${who(current.meta.updatedBy)} saved version ${count(current.meta.version)} while you were editing.</b> Your text has not been saved. These are their changes:</p>
+      <p role="alert"><b>${author(current.meta)} saved version ${count(current.meta.version)} while you were editing.</b> Your text has not been saved. These are their changes:</p>
       ${textDiff(draft.original, theirs)}
       <div class="actions">
         <button type="button" @click=${combine}>Merge both changes</button>
@@ -199,7 +199,7 @@ function releasing(current) {
     <h2>Version ${count(candidate.version)} is being released</h2>
     <p role="status">It goes to ${percentage ? `${percentage} % of the instances` : 'the chosen instances'}.
       ${plan.percentages.length ? `The steps are ${plan.percentages.join(', ')} %.` : ''} ${status.value?.releaseProgress}</p>
-    <p class="soft">Started ${ago(candidate.updatedAt)} by ${who(candidate.updatedBy)}. <bdi>${reason}</bdi></p>
+    <p class="soft">Started ${ago(candidate.updatedAt)} by ${author(candidate)}. <bdi>${reason}</bdi></p>
     <div class="actions">
       ${button({...ending('PromoteConfig', 'promote'), label: 'Promote', title: `Promote version ${candidate.version} of ${name}`, preview: changes,
         body: {revision: candidate.modRevision}, command: ['mesh', 'config', 'promote', name, '--revision', String(candidate.modRevision)]})}
@@ -224,7 +224,7 @@ function earlier(current) {
   }
   const isCurrent = old.meta.modRevision === currentRevision(current);
   return html`
-    <h2>Version ${count(old.meta.version)}, saved ${clock(old.meta.updatedAt)} by ${who(old.meta.updatedBy)}</h2>
+    <h2>Version ${count(old.meta.version)}, saved ${clock(old.meta.updatedAt)} by ${author(old.meta)}</h2>
     ${WITHDRAWN[standing] ? html`<p class="problem">This version was withdrawn. ${WITHDRAWN[standing]}</p>` : ''}
     <div class="actions">${isCurrent || isReleasing(current) ? '' : button(rollback(old, current, standing in WITHDRAWN))}<a href=${linkWith({revision: ''})}>Back to the current version</a></div>
     ${isCurrent ? '' : html`<h3>What a rollback would change</h3>${textDiff(current ? textOf(current) : '', textOf(old))}`}
@@ -243,7 +243,7 @@ const versions = (revision, current) => html`
         <a href=${linkWith({revision: each.revision === currentRevision(current) ? '' : each.revision})}
           aria-current=${String(each.revision) === (revision || String(currentRevision(current))) ? 'true' : 'false'}>Version ${count(each.version)}</a>`}
         ${each.state === 'undone' ? html`<span class="tag">undone</span>` : RELEASE_STATES[each.releaseState] ? html`<span class="tag">${RELEASE_STATES[each.releaseState]}</span>` : ''}
-        <span class="soft" title=${clock(each.updatedAt)}>${who(each.updatedBy)}, ${ago(each.updatedAt)}</span>
+        <span class="soft" title=${clock(each.updatedAt)}>${author(each)}, ${ago(each.updatedAt)}</span>
         ${each.reason ? html`<br>${each.reason}` : ''}${each.changeTicket ? html` <span class="tag">${each.changeTicket}</span>` : ''}</li>`)}</ul>
   </aside>`;
 

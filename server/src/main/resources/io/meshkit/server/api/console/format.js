@@ -82,6 +82,12 @@ export function named(principal, name) {
   return `${name} (${who(principal)})`;
 }
 
+/** A principal, with its display name if there is one. */
+export const person = (principal, name) => (name ? named(principal, name) : who(principal));
+
+/** Who has last changed a record, or written a version. */
+export const author = ({updatedBy, updatedByName}) => person(updatedBy, updatedByName);
+
 /** The principal that a typed name stands for, which may be a short one. */
 export const principalOf = typed => principals.get(typed) ?? (/^[^:]+\//.test(typed) ? trustDomain + typed : typed);
 

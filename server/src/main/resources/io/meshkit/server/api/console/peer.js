@@ -4,7 +4,7 @@ import {html} from './lit-html.js';
 import {button} from './action.js';
 import {Answer} from './answer.js';
 import {get, query} from './api.js';
-import {ago, clock, count, plural, who} from './format.js';
+import {ago, author, clock, count, plural} from './format.js';
 import {field, linkTo} from './parts.js';
 import {auditPath, can, canOn, seesAll, watchOf} from './rights.js';
 import {sentence} from './sentences.js';
@@ -114,7 +114,7 @@ function since(peer) {
   }
   const turn = history.value?.entries.find(({changes: [change]}) => change?.after?.peer
     && (!change.before || ['status', 'adminState', 'quarantined'].some(each => change.before.peer[each] !== change.after.peer[each])));
-  return turn ? html`since ${clock(turn.time)}, ${ago(turn.time)}` : html`last changed ${ago(peer.meta.updatedAt)} by ${who(peer.meta.updatedBy)}`;
+  return turn ? html`since ${clock(turn.time)}, ${ago(turn.time)}` : html`last changed ${ago(peer.meta.updatedAt)} by ${author(peer.meta)}`;
 }
 
 function lease({lease: held, status}) {

@@ -1,10 +1,19 @@
 // Signing in through OpenID Connect. The node speaks to the provider, and this tab keeps the state between the steps.
 
-import {call, get, useToken} from './api.js';
+import {call, get, hasToken, useToken} from './api.js';
 
 const FLOW = 'meshkit.flow';
 const SESSION = 'meshkit.session';
 const TAB = 'meshkit.tab';
+
+/** Set while this tab's token comes from the provider. */
+const SIGNED_IN = 'meshkit.signed-in';
+
+/** Identifies the last logout of any tab. Each tab keeps the value from when it got its token. */
+const LOGOUT = 'meshkit.logout';
+
+/** Set from a logout until the next sign-in, because the provider may still know the browser. */
+const REAUTHENTICATE = 'meshkit.reauthenticate';
 
 /** After a reload, the previous page may hold the tab's lock for a moment. */
 const LOCK_WAIT_MS = 1000;
@@ -31,35 +40,50 @@ async function claimTab() {
 
 const claimed = claimTab();
 
-const step = (name, parameters) => call('POST', `meshkit/sign-in/${name}`,
-    {isAnonymous: true, headers: {'x-meshkit-sign-in': new URLSearchParams(parameters).toString()}});
+const step = (name, body) => call('POST', `meshkit/sign-in/${name}`, {isAnonymous: true, body});
 
 export const offersSignIn = () => get('meshkit/sign-in', {isAnonymous: true}).then(registry => 'issuer' in registry, () => false);
 
 /** Leaves the page for the provider's. */
 export async function startSignIn() {
-  const redirectUri = location.origin + location.pathname;
-  const {url, ...flow} = await step('start', {redirectUri});
-  store(FLOW, {...flow, redirectUri, view: location.hash});
+  const {url, flow} = await step('start', {redirectUri: location.origin + location.pathname, reauthenticate: REAUTHENTICATE in localStorage});
+  store(FLOW, {flow, view: location.hash});
   location.assign(url);
 }
 
 /** Exchanges the code for tokens, if the provider has just sent the browser back. */
 export async function finishSignIn() {
   await claimed;
-  const flow = stored(FLOW);
+  if (hasMissedLogout()) {
+    await signOut();
+  }
+  const started = stored(FLOW);
   const query = location.search.slice(1);
-  if (flow && new URLSearchParams(query).has('state')) {
+  if (started && new URLSearchParams(query).has('state')) {
     sessionStorage.removeItem(FLOW);
-    history.replaceState(null, '', location.pathname + flow.view);
-    keep(await step('finish', {...flow, query}));
+    history.replaceState(null, '', location.pathname + started.view);
+    const tokens = await step('finish', {flow: started.flow, query});
+    signInWith(tokens.token);
+    keep(tokens);
+    store(SIGNED_IN, true);
+    localStorage.removeItem(REAUTHENTICATE);
   }
 }
 
-function keep({token, refreshToken, lifetimeMs}) {
+/** Uses the token until any tab logs out. */
+export function signInWith(token) {
   useToken(token);
+  store(LOGOUT, localStorage.getItem(LOGOUT));
+}
+
+/** A tab that was closed or frozen gets no event. */
+export const hasMissedLogout = () => hasToken() && stored(LOGOUT) !== localStorage.getItem(LOGOUT);
+
+function keep({token, refreshToken, lifetime, scope}) {
+  useToken(token);
+  const lifetimeMs = 1000 * parseFloat(lifetime);
   const expiresAt = Date.now() + lifetimeMs;
-  store(SESSION, refreshToken ? {refreshToken, expiresAt, refreshAt: expiresAt - lifetimeMs / 3} : null);
+  store(SESSION, refreshToken ? {refreshToken, scope, expiresAt, refreshAt: expiresAt - lifetimeMs / 3} : null);
 }
 
 /** All calls share one refresh, because a provider ends the session if a refresh token is used twice. */
@@ -70,7 +94,7 @@ export async function refreshIfDue() {
   await claimed;
   const session = stored(SESSION);
   if (session && Date.now() >= session.refreshAt) {
-    refreshing ??= step('refresh', {refreshToken: session.refreshToken})
+    refreshing ??= step('refresh', {refreshToken: session.refreshToken, scope: session.scope})
         .then(keep, problem => store(SESSION,
             problem.status === 401 ? null : {...session, refreshAt: Math.min(Date.now() + RETRY_MS, session.expiresAt)}))
         .finally(() => (refreshing = null));
@@ -80,13 +104,25 @@ export async function refreshIfDue() {
   }
 }
 
-/** Forgets the tokens, and has the provider revoke the refresh token if it can. */
+/**
+ * Forgets this tab's tokens, and has the provider revoke the refresh token if it can.
+ *
+ * @returns the address at which the provider ends its own session, if there is one
+ */
 export async function signOut() {
+  const wasSignedIn = stored(SIGNED_IN);
+  useToken('');
   await refreshing;
   const session = stored(SESSION);
-  sessionStorage.removeItem(SESSION);
+  [SESSION, SIGNED_IN, LOGOUT].forEach(key => sessionStorage.removeItem(key));
+  // The refresh may have stored another token.
   useToken('');
-  if (session) {
-    await step('revoke', {refreshToken: session.refreshToken}).catch(() => {});
-  }
+  return wasSignedIn || session ? step('end', {refreshToken: session?.refreshToken}).then(ended => ended.url, () => '') : '';
+}
+
+/** Like signOut, but for all tabs, and so that the next sign-in asks for the account. */
+export function logOut() {
+  localStorage.setItem(REAUTHENTICATE, 'true');
+  localStorage.setItem(LOGOUT, crypto.getRandomValues(new Uint32Array(2)).join());
+  return signOut();
 }

@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Configuration files for tests. */
-final class ConfigFiles {
+public final class ConfigFiles {
     /** Only what has no default. */
-    static final String MINIMAL = """
+    public static final String MINIMAL = """
         cluster: {id: 6f1c2a3e-9a77-4c8e-a1c5-0d2b6f7e8a90}
         node: {id: node-1, data-dir: data}
         members:
@@ -20,7 +20,7 @@ final class ConfigFiles {
 
     private ConfigFiles() {}
 
-    static Path write(Path directory, String document) throws IOException {
+    public static Path write(Path directory, String document) throws IOException {
         return Files.writeString(directory.resolve("registry.yaml"), document);
     }
 }
