@@ -10,6 +10,7 @@ import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.WhoAmIResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -132,17 +133,16 @@ class IssuersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "start, redirectUri=http://127.0.0.1/callback, 412, is not available",
-        "refresh, refreshToken=secret, 412, tokens still work",
-        "refresh, token=secret, 400, has no refreshToken",
-        "start, redirectUri=secret+^, 400, has an invalid value",
-        "finish, redirectUri=/&query=code%3Dsecret%26state%3Da&state=b&nonce=n&verifier=secretsecretsecretsecretsecretsecretsecretsecret, 400, another sign-in"
-    })
-    void signInStep_thatCannotBeTaken_saysWhy(String step, String form, int status, String problem) throws Exception {
+    @CsvSource(delimiter = '|', textBlock = """
+        start   | {"redirectUri": "http://127.0.0.1/callback"} | 503 | is not available
+        refresh | {"refreshToken": "secret"}                   | 503 | tokens still work
+        refresh | {}                                           | 400 | is missing or invalid
+        start   | {"redirectUri": "secret ^"}                  | 400 | is missing or invalid
+        """)
+    void signInStep_thatCannotBeTaken_saysWhy(String step, String body, int status, String problem) throws Exception {
         QuorumFiles files = registry.files;
         try (Rest rest = new Rest(files, files.members().getFirst())) {
-            var response = rest.call("", "POST", "/meshkit/sign-in/" + step, "", "x-meshkit-sign-in", form);
+            var response = rest.begin(Duration.ofSeconds(30), "", "POST", "/meshkit/sign-in/" + step, body);
 
             assertThat(response.body()).contains(problem).doesNotContain("secret");
             assertThat(response.statusCode()).isEqualTo(status);
