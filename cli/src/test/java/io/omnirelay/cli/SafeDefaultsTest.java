@@ -323,4 +323,16 @@ class SafeDefaultsTest extends GrantedCredentials {
     private String mode(String file) throws Exception {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(state.resolve(file)));
     }
+
+    @Test
+    void grantWithoutAToken_whenRepeated_setsTheExpiryAnew() {
+        String principal = "jwt.corp:contractor";
+        String grant = "access grant " + principal + " --as operator --config doc --allow-unknown-subject";
+        ok(grant);
+
+        ok(grant + " --for 2h");
+        assertThat(bindings(principal)).isNotEmpty().allMatch(Binding::hasExpiresAt);
+        ok(grant + " --add");
+        assertThat(bindings(principal)).isNotEmpty().noneMatch(Binding::hasExpiresAt);
+    }
 }

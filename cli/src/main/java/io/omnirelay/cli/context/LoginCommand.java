@@ -25,7 +25,6 @@ import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.tls.PemMaterial;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -97,7 +96,7 @@ public final class LoginCommand implements Callable<Integer> {
         try (SignInClient client = new SignInClient(source)) {
             DescribeSignInResponse registry = client.describe();
             if (selectedFile != null && name == null && SignIn.of(source).isPresent()) {
-                store(source, signIn(client, source), client);
+                store(source, signIn(client), client);
                 greet(selectedFile, source);
             } else {
                 NewContext target = NewContext.reserve(
@@ -109,8 +108,7 @@ public final class LoginCommand implements Callable<Integer> {
                             ContextResolver.VARIABLE + " is set, so later commands would not act as you",
                             "Unset it, and sign in with --context or --server. For a further context, specify both --server and --name.");
                 }
-                SignInTokens tokens =
-                        signIn(client, Files.exists(target.clientYaml()) ? Session.load(target.clientYaml()) : source);
+                SignInTokens tokens = signIn(client);
                 ClientContext context = target.write(source);
                 store(context, tokens, client);
                 List<Endpoint> members = greet(target.clientYaml(), context);
@@ -168,7 +166,7 @@ public final class LoginCommand implements Callable<Integer> {
         }
     }
 
-    private SignInTokens signIn(SignInClient client, ClientContext earlier) throws InterruptedException {
+    private SignInTokens signIn(SignInClient client) throws IOException, InterruptedException {
         if (device || !(noBrowser || port != 0 || Browsers.hasScreen(streams))) {
             return DeviceFlow.run(
                     client,
@@ -176,14 +174,15 @@ public final class LoginCommand implements Callable<Integer> {
                             "On any device, open this address and confirm the code " + Visible.escapeLine(code),
                             address));
         }
+        // The browser may still have the session of whoever signed out, whichever context that was in.
+        boolean reauthenticate = SignIn.isAnySignedOut(NewContext.parentDirectory(streams));
         try {
-            return BrowserFlow.run(
-                    client, port, SignIn.of(earlier).filter(SignIn::isSignedOut).isPresent(), address -> {
-                        prompt("Sign in with a browser on this machine", address);
-                        if (!noBrowser) {
-                            Browsers.open(address, streams);
-                        }
-                    });
+            return BrowserFlow.run(client, port, reauthenticate, address -> {
+                prompt("Sign in with a browser on this machine", address);
+                if (!noBrowser) {
+                    Browsers.open(address, streams);
+                }
+            });
         } catch (IOException e) {
             throw Browsers.failedToListen(port, e);
         }

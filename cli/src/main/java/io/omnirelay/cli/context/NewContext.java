@@ -24,9 +24,8 @@ record NewContext(String name, String clusterId, Path directory, Streams streams
                     "'" + name + "' is not a valid name for a context",
                     "Specify one with --name. Use letters, digits, dots, dashes and underscores.");
         }
-        Path state = StateDirectory.of(streams.environment()).path().toAbsolutePath();
         NewContext context =
-                new NewContext(name, clusterId, state.resolve("sign-ins").resolve(name), streams);
+                new NewContext(name, clusterId, parentDirectory(streams).resolve(name), streams);
         Path existing =
                 NamedContexts.of(streams).find(name).filter(Files::exists).orElse(null);
         if (existing != null
@@ -39,6 +38,10 @@ record NewContext(String name, String clusterId, Path directory, Streams streams
         }
         ContextDirectory.checkWritable(context.directory());
         return context;
+    }
+
+    static Path parentDirectory(Streams streams) {
+        return StateDirectory.of(streams.environment()).path().toAbsolutePath().resolve("sign-ins");
     }
 
     Path clientYaml() {

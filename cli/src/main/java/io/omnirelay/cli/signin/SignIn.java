@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * The tokens that {@code omnirelay login} has stored beside a client.yaml. The ID token is the context's ordinary token
@@ -106,9 +107,16 @@ public final class SignIn {
         return obsolete.toString();
     }
 
-    /** Returns true after a logout. */
-    public boolean isSignedOut() {
-        return readIfPresent().isEmpty();
+    /** Returns true if a logout has removed the tokens from any of the subdirectories. */
+    public static boolean isAnySignedOut(Path parent) throws IOException {
+        if (!Files.isDirectory(parent)) {
+            return false;
+        }
+        try (Stream<Path> directories = Files.list(parent)) {
+            return directories
+                    .map(directory -> directory.resolve(TOKEN_FILE))
+                    .anyMatch(file -> Files.exists(lockFile(file)) && !Files.exists(file));
+        }
     }
 
     /** Returns the context's client builder. If its owner has signed in, the client refreshes the token. */

@@ -160,6 +160,9 @@ class SignInIT {
         assertThat(alice.cli().run("logout")).isEqualTo(new Cli.Result(0, "signed out of local\n", ""));
         assertThat(alice.file("id-token")).doesNotExist();
         assertThat(alice.cli().run("mesh", "whoami").err()).contains("not signed in", "omnirelay login");
+        Running next = site.startLogin(alice.subject, "--no-browser", "--name", "next");
+        assertThat(next.await("http://\\S+\\n")).contains("max_age=0");
+        next.process().destroy();
         Files.writeString(alice.file("refresh-token"), stolen);
         alice.setTimes(0, 0);
         assertThat(alice.cli().run("mesh", "whoami").err()).contains("invalid_grant", "omnirelay login");

@@ -47,6 +47,5 @@ class SignInTest {
         SignIn signIn = SignIn.of(context()).orElseThrow();
 
         assertThat(signIn.remove()).isEqualTo("old");
-        assertThat(signIn.isSignedOut()).isTrue();
     }
 }

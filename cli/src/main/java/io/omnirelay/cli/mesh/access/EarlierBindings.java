@@ -75,6 +75,16 @@ final class EarlierBindings {
                         .toList());
     }
 
+    /** Returns the bindings that differ from a new one only in their expiry. */
+    EarlierBindings repeated() {
+        return new EarlierBindings(
+                session, newBindings, bindings.stream().filter(this::isRepeated).toList());
+    }
+
+    private boolean isRepeated(Binding binding) {
+        return newBindings.stream().map(EarlierBindings::rights).anyMatch(rights(binding)::equals);
+    }
+
     List<Binding> all() {
         return bindings;
     }
@@ -90,10 +100,9 @@ final class EarlierBindings {
 
     /** Throws if a binding grants other rights than the new ones. Those of a repeated grant only expire sooner. */
     void requireNoOtherRights(String principal) {
-        List<Binding> newRights =
-                newBindings.stream().map(EarlierBindings::rights).toList();
+
         List<String> others = bindings.stream()
-                .filter(binding -> !newRights.contains(rights(binding)))
+                .filter(binding -> !isRepeated(binding))
                 .map(binding -> binding.getId() + " (" + binding.getRole() + ")")
                 .toList();
         if (!others.isEmpty()) {

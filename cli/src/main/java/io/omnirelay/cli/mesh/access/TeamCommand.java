@@ -110,6 +110,9 @@ public final class TeamCommand implements Callable<Integer> {
             description = "PRINCIPAL is a group, such as jwt.corp:platform, whose members get the access.")
     boolean isGroup;
 
+    @Option(names = "--allow-unknown-subject", description = "Proceed even if the name matches no user.")
+    boolean allowUnknownSubject;
+
     @Option(
             names = "--as",
             paramLabel = "JOB",
@@ -210,7 +213,7 @@ public final class TeamCommand implements Callable<Integer> {
             }
             throw new RegistryException(e.detail().toBuilder()
                     .setHint(
-                            "An approval is for one change. Create the bindings and the token with separate commands, each with"
+                            "An approval is for one change. Use bindings create for each binding, and tokens create if you need a token, each with"
                                     + " --request-approval; see: omnirelay mesh access --help")
                     .build());
         }
@@ -251,6 +254,10 @@ public final class TeamCommand implements Callable<Integer> {
                                 ? "dry run, " + principal + " would have these bindings:"
                                 : principal + " has these bindings:"));
         RecordGroup.BINDINGS.table().print(rights, streams);
+        if (!isGroup && principal.contains("@")) {
+            streams.note(
+                    "a principal is usually not an e-mail address. Compare it with what omnirelay mesh whoami shows for that person");
+        }
     }
 
     /**
@@ -272,9 +279,15 @@ public final class TeamCommand implements Callable<Integer> {
         EarlierBindings remaining = earlier.without(rights);
         if (replace) {
             remaining.revoke(options());
-        } else {
-            rights.addAll(remaining.all());
+            return rights;
         }
+        if (directory == null) {
+            // No token limits the access, so an earlier binding would outlast a shorter --for.
+            EarlierBindings repeated = remaining.repeated();
+            repeated.revoke(options());
+            remaining = remaining.without(repeated.all());
+        }
+        rights.addAll(remaining.all());
         return rights;
     }
 
@@ -392,7 +405,10 @@ public final class TeamCommand implements Callable<Integer> {
         }
         // Names from other issuers have a prefix, so any other name needs a token of the registry.
         if (directory == null && (renewable || (!isGroup && !principal.contains(":")))) {
-            throw OptionValues.missing("--context-out", "the directory for the token of " + principal);
+            throw OptionValues.missing(
+                    "--context-out",
+                    "the directory for the token of " + principal
+                            + ". Someone who signs in needs none, but has a principal that begins with jwt");
         }
         if (replace && add) {
             throw OptionValues.conflict("--replace", "--add");
@@ -517,7 +533,7 @@ public final class TeamCommand implements Callable<Integer> {
                 .sorted(Comparator.comparing(binding -> !ServiceRules.limitsPeerRoles(binding)))
                 .map(binding -> GrantAccessRequest.newBuilder()
                         .setBinding(binding)
-                        .setAllowUnknownSubject(directory != null)
+                        .setAllowUnknownSubject(directory != null || allowUnknownSubject)
                         .build())
                 .map(request -> session.call(AccessServiceGrpc.getGrantAccessMethod(), request, options())
                         .getBinding())

@@ -9,7 +9,6 @@ import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.client.internal.threads.ApplicationCode.Registered;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.threads.Scheduler;
-import io.omnirelay.transport.Errors;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;
@@ -184,7 +183,10 @@ public final class BearerTokens {
                             Objects.requireNonNull(supplier).get(), "the token is null")
                     .strip();
             if (text.length() > TOKEN_BYTES_MAX) {
-                throw tooLarge("the token has " + text.length() + " bytes, which is more than any registry accepts");
+                throw RegistryException.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the token has " + text.length() + " bytes, which is more than any registry accepts",
+                        "Check that the file holds only the token. If it is a JWT, have its issuer include fewer groups.");
             }
             if (!text.isBlank()) {
                 last = new Token(text, System.nanoTime());
@@ -193,10 +195,6 @@ public final class BearerTokens {
             outcome.complete(text);
         });
         return thrown == null ? outcome : CompletableFuture.failedFuture(thrown);
-    }
-
-    public static RegistryException tooLarge(String problem) {
-        return RegistryException.of(ErrorCode.LIMIT_EXCEEDED, problem, Errors.HEADERS_TOO_LARGE_HINT);
     }
 
     private static Metadata headers(String token) {

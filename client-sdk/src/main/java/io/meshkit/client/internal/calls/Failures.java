@@ -77,7 +77,10 @@ public final class Failures {
         Throwable cause = status.getCause();
         if (findCause(cause, Http2Exception.HeaderListSizeException.class) != null) {
             return new Failure(
-                    BearerTokens.tooLarge("the request's headers exceed the limit of " + node.endpoint())
+                    RegistryException.of(
+                                    ErrorCode.LIMIT_EXCEEDED,
+                                    "the request's headers exceed the limit of " + node.endpoint(),
+                                    Errors.HEADERS_TOO_LARGE_HINT)
                             .detail(),
                     false,
                     false);

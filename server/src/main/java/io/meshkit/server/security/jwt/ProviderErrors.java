@@ -2,14 +2,16 @@ package io.meshkit.server.security.jwt;
 
 import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.OAuth2Error;
+import com.nimbusds.oauth2.sdk.auth.Secret;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.runtime.config.JwtRules;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a provider's failures into errors that say who can do what about them. */
-record ProviderErrors(JwtRules rules) {
+record ProviderErrors(JwtRules rules, @Nullable Secret secret) {
     private static final List<ErrorObject> OUTAGES =
             List.of(OAuth2Error.TEMPORARILY_UNAVAILABLE, OAuth2Error.SERVER_ERROR);
     private static final List<ErrorObject> WRONG_SETTINGS =
@@ -35,7 +37,7 @@ record ProviderErrors(JwtRules rules) {
 
     private RegistryException refusal(ErrorObject error, boolean isFinal) {
         String reason = Objects.requireNonNullElse(error.getCode(), "HTTP status " + error.getHTTPStatusCode())
-                + (error.getDescription() == null ? "" : " (" + error.getDescription() + ")");
+                + (error.getDescription() == null ? "" : " (" + withoutSecret(error.getDescription()) + ")");
         if (error.getCode() == null
                 || error.getHTTPStatusCode() >= 500
                 || error.getHTTPStatusCode() == 429
@@ -49,5 +51,10 @@ record ProviderErrors(JwtRules rules) {
                         ? "Sign in again."
                         : "Have an administrator check that the client " + rules.clientId()
                                 + " may use this flow and its scopes, and whether it needs a client-secret.");
+    }
+
+    /** The error goes to a caller without a credential. */
+    private String withoutSecret(String description) {
+        return secret == null ? description : description.replace(secret.getValue(), "(hidden)");
     }
 }

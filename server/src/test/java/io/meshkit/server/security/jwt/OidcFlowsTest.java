@@ -81,7 +81,7 @@ class OidcFlowsTest {
                 {"device_code": "d", "user_code": "CODE", "verification_url": "@/confirm", "expires_in": 90}""";
             case "/token" ->
                 tokenStatus != 200
-                        ? "{\"error\": \"" + tokenError + "\"}"
+                        ? "{\"error\": \"" + tokenError + "\", \"error_description\": \"for s3cret\"}"
                         : "{\"token_type\": \"Bearer\", \"access_token\": \"a\", \"scope\": \"email\", \"id_token\": \""
                                 + keys.token(claims -> claims.issuer(issuer).issueTime(new Date())) + "\"}";
             default -> "{}";
@@ -136,6 +136,7 @@ class OidcFlowsTest {
 
         assertThatThrownBy(() -> flows.refresh(
                         RefreshSignInRequest.newBuilder().setRefreshToken("r").build()))
+                .hasMessageContaining("for (hidden)")
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(expected));
     }
