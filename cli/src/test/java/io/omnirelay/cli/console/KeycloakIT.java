@@ -103,6 +103,8 @@ class KeycloakIT {
 
         Running again = site.startLogin("desk", "--no-browser");
         browser.visit(again.await("http://\\S+\\n").strip());
+        // Keycloak keeps no session for a browser whose first sign-in was for offline access.
+        enterPassword("operator");
         again.awaitSuccess();
         Path token = site.state("desk").resolve("sign-ins/local/id-token");
         String first = Files.readString(token);
