@@ -162,6 +162,10 @@ public record ClientContext(
 
     private static @Nullable Path path(Map<?, ?> map, String key, Path file) {
         Object value = map.get(key);
+        // Errors quote a path, and would print the token.
+        if (value != null && value.toString().matches("mk[tr]_[\\w-]{32,}|eyJ[\\w-]+\\.[\\w-]+\\.[\\w-]+")) {
+            throw invalidContext(file, key + " is a token, but must be the name of a file");
+        }
         return value == null ? null : file.resolveSibling(value.toString()).normalize();
     }
 

@@ -113,4 +113,15 @@ class ClientContextTest {
                 .hasMessageContaining("line 3")
                 .hasMessageNotContaining("hunter22");
     }
+
+    @Test
+    void load_withATokenInPlaceOfItsFile_doesNotPrintIt() throws Exception {
+        Files.writeString(
+                directory.resolve("client.yaml"),
+                context().toYaml(directory).replace("admin.token", "eyJh.secret.signature"));
+
+        assertThatThrownBy(() -> ClientContext.load(directory))
+                .hasMessageContaining("must be the name of a file")
+                .hasMessageNotContaining("secret");
+    }
 }

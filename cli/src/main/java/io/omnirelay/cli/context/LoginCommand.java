@@ -98,6 +98,9 @@ public final class LoginCommand implements Callable<Integer> {
             if (selectedFile != null && name == null && SignIn.of(source).isPresent()) {
                 store(source, signIn(client), client);
                 greet(selectedFile, source);
+                if (global.context() != null) {
+                    ContextCommand.select(source.name(), selectedFile, streams);
+                }
             } else {
                 NewContext target = NewContext.reserve(
                         name == null ? registry.getClusterName() : name, registry.getClusterId(), streams);
@@ -122,8 +125,11 @@ public final class LoginCommand implements Callable<Integer> {
     }
 
     /** The earlier sign-in is given up only now, so that cancelling the new one loses nothing. */
-    private void store(ClientContext context, SignInTokens tokens, SignInClient client) {
+    private void store(ClientContext context, SignInTokens tokens, SignInClient client) throws IOException {
         String obsolete = SignIn.create(context, tokens);
+        if (!usesDevice()) {
+            SignIn.forgetLogout(context);
+        }
         String problem = obsolete.isEmpty() ? "" : client.revoke(obsolete);
         if (!problem.isEmpty()) {
             streams.note("your previous refresh token was not revoked: " + problem);
@@ -166,16 +172,24 @@ public final class LoginCommand implements Callable<Integer> {
         }
     }
 
+    private boolean usesDevice() {
+        return device || !(noBrowser || port != 0 || Browsers.hasScreen(streams));
+    }
+
     private SignInTokens signIn(SignInClient client) throws IOException, InterruptedException {
-        if (device || !(noBrowser || port != 0 || Browsers.hasScreen(streams))) {
+        boolean reauthenticate = SignIn.hasAnyLogout(NewContext.parentDirectory(streams));
+        if (usesDevice()) {
+            if (reauthenticate) {
+                // The device flow has no way to ask for the password.
+                streams.note(
+                        "the code signs in whoever the browser is signed in as. If others use it, open a private window");
+            }
             return DeviceFlow.run(
                     client,
                     (address, code) -> prompt(
                             "On any device, open this address and confirm the code " + Visible.escapeLine(code),
                             address));
         }
-        // The browser may still have the session of whoever signed out, whichever context that was in.
-        boolean reauthenticate = SignIn.isAnySignedOut(NewContext.parentDirectory(streams));
         try {
             return BrowserFlow.run(client, port, reauthenticate, address -> {
                 prompt("Sign in with a browser on this machine", address);

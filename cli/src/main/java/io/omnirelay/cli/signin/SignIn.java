@@ -35,6 +35,8 @@ public final class SignIn {
     /** The name of the token file, by which such a context is recognized. */
     public static final String TOKEN_FILE = "id-token";
 
+    private static final String LOGOUT_FILE = "logged-out";
+
     /** After a failed refresh, commands use the old token for this long, so that not each waits for the provider. */
     private static final long RETRY_MS = 30_000;
 
@@ -107,16 +109,19 @@ public final class SignIn {
         return obsolete.toString();
     }
 
-    /** Returns true if a logout has removed the tokens from any of the subdirectories. */
-    public static boolean isAnySignedOut(Path parent) throws IOException {
+    /** Returns true if a browser may still have the session of someone who has logged out in one of the subdirectories. */
+    public static boolean hasAnyLogout(Path parent) throws IOException {
         if (!Files.isDirectory(parent)) {
             return false;
         }
         try (Stream<Path> directories = Files.list(parent)) {
-            return directories
-                    .map(directory -> directory.resolve(TOKEN_FILE))
-                    .anyMatch(file -> Files.exists(lockFile(file)) && !Files.exists(file));
+            return directories.anyMatch(directory -> Files.exists(directory.resolve(LOGOUT_FILE)));
         }
+    }
+
+    /** Records that the browser has asked for a password since the last logout. */
+    public static void forgetLogout(ClientContext context) throws IOException {
+        Files.deleteIfExists(Objects.requireNonNull(context.tokenFile()).resolveSibling(LOGOUT_FILE));
     }
 
     /** Returns the context's client builder. If its owner has signed in, the client refreshes the token. */
@@ -203,6 +208,7 @@ public final class SignIn {
             readIfPresent().ifPresent(state -> refreshToken.append(state.refreshToken()));
             Files.deleteIfExists(stateFile);
             Files.deleteIfExists(tokenFile);
+            SecretFiles.write(tokenFile.resolveSibling(LOGOUT_FILE), "");
         });
         return refreshToken.toString();
     }

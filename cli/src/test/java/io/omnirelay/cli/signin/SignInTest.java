@@ -48,4 +48,26 @@ class SignInTest {
 
         assertThat(signIn.remove()).isEqualTo("old");
     }
+
+    @Test
+    void logout_isRemembered_untilTheBrowserHasAskedForAPassword() throws IOException {
+        ClientContext desk = new ClientContext(
+                "desk",
+                "",
+                context().endpoints(),
+                null,
+                null,
+                null,
+                Files.createDirectory(directory.resolve("desk")).resolve(SignIn.TOKEN_FILE));
+        SignInTokens tokens = SignInTokens.newBuilder().setToken("t").build();
+        var unused = SignIn.create(desk, tokens);
+        assertThat(SignIn.hasAnyLogout(directory)).isFalse();
+
+        unused = SignIn.of(desk).orElseThrow().remove();
+        unused = SignIn.create(desk, tokens);
+        assertThat(SignIn.hasAnyLogout(directory)).isTrue();
+
+        SignIn.forgetLogout(desk);
+        assertThat(SignIn.hasAnyLogout(directory)).isFalse();
+    }
 }

@@ -25,6 +25,7 @@ import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.doctor.IsolationChecks;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.BulkChange;
+import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.TokenIssuer;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
@@ -254,7 +255,10 @@ public final class TeamCommand implements Callable<Integer> {
                                 ? "dry run, " + principal + " would have these bindings:"
                                 : principal + " has these bindings:"));
         RecordGroup.BINDINGS.table().print(rights, streams);
-        if (!isGroup && principal.contains("@")) {
+        if (isGroup && !principal.contains(":")) {
+            streams.note("only the registry's own tokens can be in " + principal
+                    + ". The groups of people who sign in have a prefix, which omnirelay mesh whoami shows");
+        } else if (!isGroup && principal.contains("@")) {
             streams.note(
                     "a principal is usually not an e-mail address. Compare it with what omnirelay mesh whoami shows for that person");
         }
@@ -407,8 +411,8 @@ public final class TeamCommand implements Callable<Integer> {
         if (directory == null && (renewable || (!isGroup && !principal.contains(":")))) {
             throw OptionValues.missing(
                     "--context-out",
-                    "the directory for the token of " + principal
-                            + ". Someone who signs in needs none, but has a principal that begins with jwt");
+                    "the principal that omnirelay mesh whoami shows, if this is someone who signs in. Otherwise, specify the directory for the token of "
+                            + principal);
         }
         if (replace && add) {
             throw OptionValues.conflict("--replace", "--add");
@@ -535,8 +539,11 @@ public final class TeamCommand implements Callable<Integer> {
                         .setBinding(binding)
                         .setAllowUnknownSubject(directory != null || allowUnknownSubject)
                         .build())
-                .map(request -> session.call(AccessServiceGrpc.getGrantAccessMethod(), request, options())
-                        .getBinding())
+                .map(request -> {
+                    var response = session.call(AccessServiceGrpc.getGrantAccessMethod(), request, options());
+                    MeshCommand.printRequirements(response.getResult(), accessCommand.mesh.streams());
+                    return response.getBinding();
+                })
                 .toList();
     }
 

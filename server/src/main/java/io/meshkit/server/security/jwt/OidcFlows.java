@@ -90,7 +90,7 @@ public final class OidcFlows {
         this.rules = issuer.rules();
         this.clientId = new ClientID(rules.clientId());
         this.secret = issuer.clientSecret();
-        this.errors = new ProviderErrors(rules, secret);
+        this.errors = new ProviderErrors(rules, secret != null);
         this.configuredScopes = Scope.parse(config.get(AuthenticationSettings.SCOPES));
         this.promptsForConsent = config.get(AuthenticationSettings.CONSENT);
         this.endsSessions = config.get(AuthenticationSettings.END_SESSION);

@@ -2,16 +2,13 @@ package io.meshkit.server.security.jwt;
 
 import com.nimbusds.oauth2.sdk.ErrorObject;
 import com.nimbusds.oauth2.sdk.OAuth2Error;
-import com.nimbusds.oauth2.sdk.auth.Secret;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.runtime.config.JwtRules;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Turns a provider's failures into errors that say who can do what about them. */
-record ProviderErrors(JwtRules rules, @Nullable Secret secret) {
+record ProviderErrors(JwtRules rules, boolean hasSecret) {
     private static final List<ErrorObject> OUTAGES =
             List.of(OAuth2Error.TEMPORARILY_UNAVAILABLE, OAuth2Error.SERVER_ERROR);
     private static final List<ErrorObject> WRONG_SETTINGS =
@@ -36,8 +33,7 @@ record ProviderErrors(JwtRules rules, @Nullable Secret secret) {
     }
 
     private RegistryException refusal(ErrorObject error, boolean isFinal) {
-        String reason = Objects.requireNonNullElse(error.getCode(), "HTTP status " + error.getHTTPStatusCode())
-                + (error.getDescription() == null ? "" : " (" + withoutSecret(error.getDescription()) + ")");
+        String reason = describe(error);
         if (error.getCode() == null
                 || error.getHTTPStatusCode() >= 500
                 || error.getHTTPStatusCode() == 429
@@ -53,8 +49,10 @@ record ProviderErrors(JwtRules rules, @Nullable Secret secret) {
                                 + " may use this flow and its scopes, and whether it needs a client-secret.");
     }
 
-    /** The error goes to a caller without a credential. */
-    private String withoutSecret(String description) {
-        return secret == null ? description : description.replace(secret.getValue(), "(hidden)");
+    /** The caller has no credential, and a provider may quote the request, with the client secret in any encoding. */
+    private String describe(ErrorObject error) {
+        String code = error.getCode();
+        String reason = code != null && code.matches("[a-z_]+") ? code : "HTTP status " + error.getHTTPStatusCode();
+        return hasSecret || error.getDescription() == null ? reason : reason + " (" + error.getDescription() + ")";
     }
 }

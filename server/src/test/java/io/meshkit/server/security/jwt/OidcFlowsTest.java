@@ -136,7 +136,8 @@ class OidcFlowsTest {
 
         assertThatThrownBy(() -> flows.refresh(
                         RefreshSignInRequest.newBuilder().setRefreshToken("r").build()))
-                .hasMessageContaining("for (hidden)")
+                .hasMessageContaining(error)
+                .hasMessageNotContaining("s3cret")
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(expected));
     }
