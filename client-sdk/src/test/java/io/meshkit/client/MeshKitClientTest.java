@@ -188,7 +188,8 @@ class MeshKitClientTest {
             throw failure(code);
         });
         RegistryException thrown = fails(connected(node), SHORT);
-        if (code.retryable()) {
+        // The provider accepts a code or a refresh token only once, so the caller decides whether to send it again.
+        if (code.retryable() && code != ErrorCode.PROVIDER_UNAVAILABLE) {
             assertThat(cordons(node)).isGreaterThan(1);
         } else {
             assertThat(cordons(node)).isEqualTo(1);

@@ -89,6 +89,7 @@ class ArchitectureTest {
                             .or(errorDetail())),
             new Layer("io.omnirelay.internal.files"),
             new Layer("io.omnirelay.internal.secrets"),
+            new Layer("io.omnirelay.internal.https"),
             new Layer("io.omnirelay.internal.config", contract().or(resideInAPackage(FormatRules.PACKAGE))),
             new Layer(
                     "io.omnirelay.pki",
@@ -131,6 +132,7 @@ class ArchitectureTest {
                                     "io.omnirelay.cli.input",
                                     "io.omnirelay.cli.output",
                                     "io.omnirelay.cli.platform",
+                                    "io.omnirelay.internal.https",
                                     "io.omnirelay.internal.files",
                                     "io.omnirelay.transport..",
                                     "io.omnirelay.pki"))),
