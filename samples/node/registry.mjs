@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const ATTEMPT_MS = 2_000;
 const CALL_MS = 10_000;
+const FRESH_MS = 1_000;
 const RENEW_MS_MAX = 3_600_000;
 const RENEW_RETRY_MS = 5_000;
 
@@ -17,6 +18,10 @@ export class RegistryError extends Error {
     this.status = status;
     this.code = code;
   }
+
+  get isOutage() {
+    return this.status === 429 || this.status >= 500;
+  }
 }
 
 /** Sends each call to the node that answered last, and tries the others if that one fails. */
@@ -24,6 +29,7 @@ export class Registry {
   #context;
   #current = 0;
   #known = new Map();
+  #lookups = new Map();
 
   /** @param context the directory that `omnirelay mesh access grant` wrote. Its files may change at any time. */
   constructor(context) {
@@ -87,6 +93,16 @@ export class Registry {
 
   /** Returns the addresses to call. While the registry is unavailable, these are the last known ones. */
   async resolve(service, transport = 'http') {
+    // Callers share a lookup. Those that have addresses wait only for its first second.
+    const lookup = this.#lookups.getOrInsertComputed(service, () => ({
+      done: this.#lookUp(service, transport).finally(() => this.#lookups.delete(service)),
+      late: sleep(FRESH_MS, null, { ref: false }),
+    }));
+    await (this.#known.has(service) ? Promise.race([lookup.done, lookup.late]) : lookup.done);
+    return this.#known.get(service);
+  }
+
+  async #lookUp(service, transport) {
     try {
       const { endpoints } = await this.call('GET', `/services/${service}/endpoints`);
       const callable = endpoints.filter((one) => !one.leftOut && one.priority === 0);
@@ -98,13 +114,12 @@ export class Registry {
     } catch (error) {
       if (error.status === 404) {
         this.#known.set(service, []);
-      } else if ((error.status === 429 || error.status >= 500) && this.#known.has(service)) {
+      } else if (error.isOutage && this.#known.has(service)) {
         console.warn(`using the last known addresses of ${service}: ${error.message}`);
       } else {
         throw error;
       }
     }
-    return this.#known.get(service);
   }
 }
 
@@ -117,16 +132,19 @@ export async function keepRegistered(registry, peer, ttlSeconds = 15) {
     return answer.peer.lease.id;
   }
 
-  let lease = await register();
+  let lease = await register().catch((error) => {
+    if (!error.isOutage) throw error;
+    console.warn(`failed to register; will retry: ${error.message}`);
+  });
   const closed = new AbortController();
 
   async function keepAlive() {
     while (await sleep((ttlSeconds * 1000) / 3, true, { signal: closed.signal }).catch(() => false)) {
       try {
-        const { leases } = await registry.call('POST', '/leases:keepAlive', { ids: [lease] });
-        if (leases[0].state === 'ended') lease = await register();
+        const answer = lease && await registry.call('POST', '/leases:keepAlive', { ids: [lease] });
+        if (!answer || answer.leases[0].state === 'ended') lease = await register();
       } catch (error) {
-        console.warn(`failed to renew the lease; will retry: ${error.message}`);
+        console.warn(`failed to register or to renew the lease; will retry: ${error.message}`);
       }
     }
   }
@@ -135,6 +153,7 @@ export async function keepRegistered(registry, peer, ttlSeconds = 15) {
   return async () => {
     closed.abort();
     await keeping;
+    if (!lease) return;
     await registry.call('POST', `/peers/${peer.id}:leave`, { leaseId: lease })
       .catch((error) => console.warn(`failed to leave, so the lease will expire instead: ${error.message}`));
   };

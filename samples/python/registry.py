@@ -8,12 +8,14 @@ import ssl
 import threading
 import time
 import uuid
+from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
 log = logging.getLogger("registry")
 
 ATTEMPT_SECONDS = 2
 CALL_SECONDS = 10
+FRESH_SECONDS = 1
 RENEW_SECONDS_MAX = 3600
 RENEW_RETRY_SECONDS = 5
 
@@ -23,6 +25,7 @@ class RegistryError(Exception):
         super().__init__(f"{code}: {message}")
         self.status = status
         self.code = code
+        self.is_outage = status == 429 or status >= 500
 
 
 class Registry:
@@ -33,6 +36,9 @@ class Registry:
         self._context = Path(context)
         self._current = 0
         self._known = {}
+        self._lookups = {}
+        self._lock = threading.Lock()
+        self._threads = ThreadPoolExecutor()
         threading.Thread(target=self._keep_token_valid, daemon=True).start()
 
     def _keep_token_valid(self):
@@ -91,6 +97,18 @@ class Registry:
 
     def resolve(self, service, transport="http"):
         """Returns the addresses to call. While the registry is unavailable, these are the last known ones."""
+        # Callers share a lookup. Those that have addresses wait only for its first second.
+        with self._lock:
+            lookup, late_at = self._lookups.get(service, (None, 0))
+            if lookup is None or lookup.done():
+                lookup = self._threads.submit(self._look_up, service, transport)
+                late_at = time.monotonic() + FRESH_SECONDS
+                self._lookups[service] = lookup, late_at
+        if service not in self._known or wait([lookup], max(0, late_at - time.monotonic())).done:
+            lookup.result()
+        return self._known[service]
+
+    def _look_up(self, service, transport):
         try:
             endpoints = self.call("GET", f"/services/{service}/endpoints")["endpoints"]
             usable = [one for one in endpoints if not one["leftOut"] and one["priority"] == 0]
@@ -100,11 +118,10 @@ class Registry:
         except RegistryError as error:
             if error.status == 404:
                 self._known[service] = []
-            elif (error.status == 429 or error.status >= 500) and service in self._known:
+            elif error.is_outage and service in self._known:
                 log.warning("using the last known addresses of %s: %s", service, error)
             else:
                 raise
-        return self._known[service]
 
 
 class Registration:
@@ -115,7 +132,13 @@ class Registration:
         self._peer = peer
         self._ttl = ttl_seconds
         self._closed = threading.Event()
-        self._lease = self._register()
+        self._lease = None
+        try:
+            self._lease = self._register()
+        except RegistryError as error:
+            if not error.is_outage:
+                raise
+            log.warning("failed to register; will retry: %s", error)
         self._thread = threading.Thread(target=self._keep_alive, daemon=True)
         self._thread.start()
 
@@ -130,15 +153,17 @@ class Registration:
     def _keep_alive(self):
         while not self._closed.wait(self._ttl / 3):
             try:
-                answer = self._registry.call("POST", "/leases:keepAlive", {"ids": [self._lease]})
-                if answer["leases"][0]["state"] == "ended":
+                answer = self._lease and self._registry.call("POST", "/leases:keepAlive", {"ids": [self._lease]})
+                if not answer or answer["leases"][0]["state"] == "ended":
                     self._lease = self._register()
             except (RegistryError, OSError) as error:
-                log.warning("failed to renew the lease; will retry: %s", error)
+                log.warning("failed to register or to renew the lease; will retry: %s", error)
 
     def close(self):
         self._closed.set()
         self._thread.join()
+        if not self._lease:
+            return
         try:
             self._registry.call("POST", f"/peers/{self._peer['id']}:leave", {"leaseId": self._lease})
         except RegistryError as error:
