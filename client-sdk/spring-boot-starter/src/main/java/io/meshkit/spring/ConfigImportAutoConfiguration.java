@@ -15,6 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -29,8 +30,10 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration.RefreshP
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -58,6 +61,14 @@ class ConfigImportAutoConfiguration {
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor meshKitFilePathBinding() {
         return FilePathBinding::new;
+    }
+
+    @Bean
+    @Primary
+    @Conditional(UnreadDocuments.Any.class)
+    static UnreadDocuments meshKitUnreadDocuments(
+            Environment environment, ObjectProvider<MeshKitRegistration> registration) {
+        return new UnreadDocuments(environment, registration);
     }
 
     @Bean
@@ -162,6 +173,7 @@ class ConfigImportAutoConfiguration {
         } else if (activeReporter != null) {
             activeReporter.applied(imported.document());
         }
+        context.getBeanProvider(UnreadDocuments.class).ifAvailable(unread -> unread.onApplied(imported, needsRestart));
         // The new version may import another document.
         watchNewDocuments();
     }

@@ -22,7 +22,7 @@ import org.springframework.core.env.PropertySource;
 /**
  * Loads the config documents of a {@code meshkit:} entry in {@code spring.config.import} as Spring property sources. It
  * runs before any bean exists, so it creates a temporary client. If the registry is unreachable, it falls back to the
- * disk cache, or skips an optional import.
+ * disk cache, or leaves an optional import to {@link UnreadDocuments}.
  */
 final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
     /**
@@ -164,12 +164,15 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                 return cachedDocuments;
             }
         }
-        if (!resource.optional) {
+        if (!resource.optional || !resource.settings.followsChanges()) {
             throw registryUnreachable(resource, problem, cause);
         }
-        log.warn(problem + "; starting without it, because the import is optional");
+        log.warn(problem + "; the application starts, but is not ready until it has read it");
+        // The credential need not cover the default profile's document, which would then never arrive.
         return resource.documents.stream()
-                .map(name -> ImportedDocument.offline(ImportedDocument.absent(name), false))
+                .map(name -> resource.isForDefaultProfile(name)
+                        ? ImportedDocument.offline(ImportedDocument.absent(name), false)
+                        : ImportedDocument.unread(name))
                 .toList();
     }
 
@@ -203,8 +206,8 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                         + (directory == null
                                 ? "set meshkit.config.cache-directory"
                                 : "keep that directory after a successful start has filled it")
-                        + ", or import optional:"
-                        + resource + ".",
+                        + ", or import optional:" + resource
+                        + " with spring-cloud-context and meshkit.config.refresh. To run without a registry, set meshkit.enabled=false.",
                 cause);
     }
 }

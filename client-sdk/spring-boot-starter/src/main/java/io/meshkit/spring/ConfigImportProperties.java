@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.ClassUtils;
 
 /**
  * How {@code spring.config.import=meshkit:NAME} reads config documents.
@@ -18,4 +19,9 @@ record ConfigImportProperties(
         @DefaultValue("true") boolean refresh,
         @Nullable Path cacheDirectory) {
     static final ConfigImportProperties DISABLED = new ConfigImportProperties(false, false, null);
+
+    /** Returns true if the running application applies new versions. */
+    boolean followsChanges() {
+        return refresh && ClassUtils.isPresent(ConfigImportAutoConfiguration.SPRING_CLOUD, null);
+    }
 }

@@ -12,7 +12,6 @@ import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.util.ClassUtils;
 
 /**
  * Resolves a {@code meshkit:NAME} entry in {@code spring.config.import} to the registry's config document NAME, plus
@@ -75,7 +74,7 @@ final class ConfigImportResolver implements ConfigDataLocationResolver<ConfigImp
                 settings,
                 binder.bind(RefreshVersions.KEY, RefreshVersions.class).orElse(null),
                 // An application that does not follow changes would keep a candidate after it was withdrawn.
-                settings.refresh() && ClassUtils.isPresent(ConfigImportAutoConfiguration.SPRING_CLOUD, null)
+                settings.followsChanges()
                         ? PeerDescription.instanceIdentity(binder)::select
                         : ConfigReleases::current));
     }

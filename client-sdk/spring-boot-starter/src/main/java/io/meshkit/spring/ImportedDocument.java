@@ -38,40 +38,48 @@ final class ImportedDocument {
     /** Limits the number of sections, because Spring Boot takes quadratic time to add property sources. */
     private static final int SECTIONS_MAX = 1_000;
 
+    private enum Origin {
+        REGISTRY,
+        CACHE,
+        /** The registry was unreachable, so nobody knows whether the document exists. */
+        NONE
+    }
+
     private final ConfigDocument document;
     private final boolean required;
-    private final boolean fromRegistry;
+    private final Origin origin;
     private final @Nullable MeshKitProperties candidateSource;
 
     /**
      * Creates a version of a document.
      *
      * @param required false if the import is optional
-     * @param fromRegistry false if the registry was unreachable
      */
     private ImportedDocument(
-            ConfigDocument document,
-            boolean required,
-            boolean fromRegistry,
-            @Nullable MeshKitProperties candidateSource) {
+            ConfigDocument document, boolean required, Origin origin, @Nullable MeshKitProperties candidateSource) {
         this.document = document;
         this.required = required;
-        this.fromRegistry = fromRegistry;
+        this.origin = origin;
         this.candidateSource = candidateSource;
     }
 
     static ImportedDocument fromRegistry(ConfigDocument document, boolean required) {
-        return new ImportedDocument(document, required, true, null);
+        return new ImportedDocument(document, required, Origin.REGISTRY, null);
     }
 
     /** Returns the candidate of a release with which the application starts, from the registry with these settings. */
     static ImportedDocument candidate(ConfigDocument document, boolean required, MeshKitProperties source) {
-        return new ImportedDocument(document, required, true, source);
+        return new ImportedDocument(document, required, Origin.REGISTRY, source);
     }
 
     /** Returns a cached or absent document, for use while the registry is unreachable. */
     static ImportedDocument offline(ConfigDocument document, boolean required) {
-        return new ImportedDocument(document, required, false, null);
+        return new ImportedDocument(document, required, Origin.CACHE, null);
+    }
+
+    /** Stands for an optional document that neither the registry nor the cache could supply. */
+    static ImportedDocument unread(String name) {
+        return new ImportedDocument(absent(name), false, Origin.NONE, null);
     }
 
     static ConfigDocument absent(String name) {
@@ -135,7 +143,11 @@ final class ImportedDocument {
     }
 
     boolean isFromRegistry() {
-        return fromRegistry;
+        return origin == Origin.REGISTRY;
+    }
+
+    boolean isUnread() {
+        return origin == Origin.NONE;
     }
 
     @Override

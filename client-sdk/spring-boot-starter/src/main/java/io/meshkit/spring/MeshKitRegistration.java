@@ -44,6 +44,7 @@ public final class MeshKitRegistration implements SmartLifecycle {
     /** A reason why a running application is not registered. */
     enum Blocker {
         NOT_READY,
+        NO_CONFIG,
         OUT_OF_SERVICE,
         DEREGISTERED
     }
@@ -158,7 +159,9 @@ public final class MeshKitRegistration implements SmartLifecycle {
                 DownReason.DOWN_REASON_NOT_READY,
                 blockers.contains(Blocker.OUT_OF_SERVICE)
                         ? "the status is OUT_OF_SERVICE"
-                        : "the readiness state is REFUSING_TRAFFIC");
+                        : blockers.contains(Blocker.NO_CONFIG)
+                                ? "its config documents are not in effect"
+                                : "the readiness state is REFUSING_TRAFFIC");
     }
 
     /** Sends the registry the reason why the application is not registered, and retries while the application runs. */

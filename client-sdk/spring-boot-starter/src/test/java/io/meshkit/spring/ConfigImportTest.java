@@ -28,7 +28,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -68,6 +72,13 @@ class ConfigImportTest {
     @EnableConfigurationProperties(Settings.class)
     @ImportAutoConfiguration(ConfigImportAutoConfiguration.class)
     static class Orders {}
+
+    @ImportAutoConfiguration({
+        MeshKitAutoConfiguration.class,
+        ConfigImportAutoConfiguration.class,
+        ApplicationAvailabilityAutoConfiguration.class
+    })
+    static class Registered {}
 
     @ConditionalOnProperty("meshkit.ca")
     @EnableConfigurationProperties(MeshKitProperties.class)
@@ -293,5 +304,43 @@ class ConfigImportTest {
             assertThat(report.getRejected().getRevision()).isEqualTo(7);
             assertThat(report.getReason()).contains("failed to start").doesNotContain("secret");
         });
+    }
+
+    @Test
+    void optionalImport_duringAnOutage_failsTheStart_ifItCouldNeverBeApplied() {
+        node.refusal = ErrorCode.NO_QUORUM;
+
+        assertThatThrownBy(() -> run("--spring.config.import=optional:meshkit:orders", IMPATIENT))
+                .hasMessageContaining("The registry is unreachable");
+    }
+
+    @Test
+    void applicationThatStartsDuringAnOutage_isReadyAndRegistered_onlyOnceItsDocumentsAreInEffect() {
+        node.refusal = ErrorCode.NO_QUORUM;
+        SpringApplication application = new SpringApplication(Registered.class);
+        application.setWebApplicationType(WebApplicationType.NONE);
+        try (ConfigurableApplicationContext context = application.run(
+                "--spring.config.import=optional:meshkit:orders,optional:meshkit:shared",
+                "--meshkit.context=" + node.context,
+                "--spring.application.name=orders",
+                "--meshkit.registration.address=127.0.0.1:1",
+                IMPATIENT)) {
+            ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+            MeshKitRegistration registration = context.getBean(MeshKitRegistration.class);
+            UnreadDocuments unread = context.getBean(UnreadDocuments.class);
+            ImportedDocument orders = ImportedDocument.fromRegistry(yaml("orders.retries: 1"), false);
+            assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+
+            unread.onApplied(ImportedDocument.fromRegistry(ImportedDocument.absent("shared"), false), false);
+            unread.onApplied(orders, true);
+            assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
+            assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+            assertThat(registration.current()).isEmpty();
+
+            unread.onApplied(orders, false);
+            assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+            assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+            assertThat(registration.current()).isPresent();
+        }
     }
 }
