@@ -167,13 +167,14 @@ class ConfigImportAutoConfiguration {
         if (directory != null) {
             new ConfigCache(directory).write(imported);
         }
+        UnreadDocuments unread = context.getBeanProvider(UnreadDocuments.class).getIfAvailable();
+        boolean wasMissed = unread != null && unread.onRead(imported);
         ConfigReporter activeReporter = reporter;
-        if (activeReporter != null && needsRestart) {
+        if (activeReporter != null && (needsRestart || wasMissed)) {
             activeReporter.needsRestart(imported.document());
         } else if (activeReporter != null) {
             activeReporter.applied(imported.document());
         }
-        context.getBeanProvider(UnreadDocuments.class).ifAvailable(unread -> unread.onApplied(imported, needsRestart));
         // The new version may import another document.
         watchNewDocuments();
     }

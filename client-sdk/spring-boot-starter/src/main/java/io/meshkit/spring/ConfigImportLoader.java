@@ -90,8 +90,10 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
             return "Imported config document " + imported
                     + (imported.isFromRegistry() ? " from the registry" : " from the cache");
         }
-        return "Config document " + imported.document().getName() + " is missing"
-                + (imported.isFromRegistry() ? " from the registry" : ", and the registry is unreachable");
+        return "Config document " + imported.document().getName()
+                + (imported.isFromRegistry()
+                        ? " is missing from the registry"
+                        : " is not imported, because the registry is unreachable");
     }
 
     /**
@@ -150,16 +152,18 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
         if (directory != null) {
             ConfigCache cache = new ConfigCache(directory);
             List<ImportedDocument> cachedDocuments = resource.documents.stream()
-                    .map(name -> cache.read(name)
-                            .or(() -> resource.isForDefaultProfile(name)
-                                    ? Optional.of(ImportedDocument.absent(name))
-                                    : Optional.empty()))
+                    .map(cache::read)
                     .flatMap(Optional::stream)
                     .map(document -> ImportedDocument.offline(document, resource.isRequired(document.getName())))
                     .filter(imported -> imported.exists() || !imported.isRequired())
                     .toList();
             // A partial set would give the application a combination of values that it has never run with.
-            if (cachedDocuments.size() == resource.documents.size()) {
+            // The default profile's document has no copy if the credential cannot read it.
+            if (resource.documents.stream()
+                    .allMatch(name -> resource.isForDefaultProfile(name)
+                            || cachedDocuments.stream()
+                                    .anyMatch(cached ->
+                                            cached.document().getName().equals(name)))) {
                 log.warn(problem + "; using the copy in " + directory + ", which may be out of date");
                 return cachedDocuments;
             }
@@ -167,7 +171,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
         if (!resource.optional || !resource.settings.followsChanges()) {
             throw registryUnreachable(resource, problem, cause);
         }
-        log.warn(problem + "; the application starts, but is not ready until it has read it");
+        log.warn(problem + "; the application starts, but is not ready without it");
         // The credential need not cover the default profile's document, which would then never arrive.
         return resource.documents.stream()
                 .map(name -> resource.isForDefaultProfile(name)

@@ -21,8 +21,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Keeps an application that has started during an outage unready and unregistered until its config documents are in
- * effect. It overrides the availability, because Spring Boot offers no way to veto its readiness event. Thread-safe.
+ * Keeps an application that has started during an outage unready and unregistered unless its config documents turn out
+ * not to exist. It overrides the availability, because Spring Boot offers no way to veto its readiness event. Thread-safe.
  */
 final class UnreadDocuments extends ApplicationAvailabilityBean implements SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadDocuments.class);
@@ -30,7 +30,7 @@ final class UnreadDocuments extends ApplicationAvailabilityBean implements Smart
     private final ObjectProvider<MeshKitRegistration> registration;
     private final Set<String> awaited = ConcurrentHashMap.newKeySet();
 
-    /** The awaited documents that have arrived, but that only a restart can apply. */
+    /** The awaited documents that have turned out to exist. */
     private final Set<String> needingRestart = ConcurrentHashMap.newKeySet();
 
     /** Matches if the application starts without a document. */
@@ -60,26 +60,29 @@ final class UnreadDocuments extends ApplicationAvailabilityBean implements Smart
         registration.forEach(each -> each.setBlocked(Blocker.NO_CONFIG, true));
     }
 
-    /** Takes a version, or the absence of the document, that the application has applied. */
-    synchronized void onApplied(ImportedDocument imported, boolean needsRestart) {
+    /**
+     * Takes a version of a document, or its absence, and returns true if it needs a restart. A refresh is not enough,
+     * because any bean may have copied a default when it was created.
+     */
+    synchronized boolean onRead(ImportedDocument imported) {
         String name = imported.getName();
         if (!imported.isFromRegistry() || !awaited.contains(name)) {
-            return;
+            return false;
         }
-        if (needsRestart) {
+        if (imported.exists()) {
             needingRestart.add(name);
             LOG.error(
-                    "The application has started without config document {}, and cannot apply it while it runs. It stays unready, and"
-                            + " its liveness is BROKEN. Restart it",
+                    "The application has started without config document {}. It stays unready, and its liveness is BROKEN. Restart it",
                     imported);
-            return;
+            return true;
         }
         needingRestart.remove(name);
         awaited.remove(name);
         if (awaited.isEmpty()) {
-            LOG.info("The application now has its config documents");
+            LOG.info("The application is not missing any config document");
             registration.forEach(each -> each.setBlocked(Blocker.NO_CONFIG, false));
         }
+        return false;
     }
 
     @Override

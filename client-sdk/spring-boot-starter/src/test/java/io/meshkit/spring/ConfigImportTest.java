@@ -14,6 +14,7 @@ import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.RecordMeta;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -245,7 +246,7 @@ class ConfigImportTest {
     }
 
     @Test
-    void localCopy_isUsedWhileTheRegistryIsUnreachable_butNotIfItRefuses() throws InterruptedException {
+    void localCopy_isUsedWhileTheRegistryIsUnreachable_butNotIfItRefuses() throws InterruptedException, IOException {
         String cache = "--meshkit.config.cache-directory=" + directory.resolve("cache");
         node.documents.put("orders", yaml("orders: {name: good, retries: 1}"));
         assertThat(settings(IMPORT, cache)).isEqualTo("good 1");
@@ -256,6 +257,13 @@ class ConfigImportTest {
 
         node.close();
         assertThat(settings(IMPORT, IMPATIENT, cache)).isEqualTo("good 1");
+        // This is the cache of a credential that cannot read that document, which must then not be watched either.
+        Files.delete(directory.resolve("cache/orders-default.binpb"));
+        try (ConfigurableApplicationContext context = run(IMPORT, IMPATIENT, cache)) {
+            assertThat(ImportedDocument.findAllIn(context.getEnvironment()))
+                    .extracting(ImportedDocument::getName)
+                    .containsExactly("meshkit:orders");
+        }
         assertThatThrownBy(() -> run(IMPORT, IMPATIENT)).hasMessageContaining("The registry is unreachable");
     }
 
@@ -315,7 +323,7 @@ class ConfigImportTest {
     }
 
     @Test
-    void applicationThatStartsDuringAnOutage_isReadyAndRegistered_onlyOnceItsDocumentsAreInEffect() {
+    void applicationThatStartsDuringAnOutage_isReadyAndRegistered_onlyIfItsDocumentsDoNotExist() {
         node.refusal = ErrorCode.NO_QUORUM;
         SpringApplication application = new SpringApplication(Registered.class);
         application.setWebApplicationType(WebApplicationType.NONE);
@@ -331,13 +339,15 @@ class ConfigImportTest {
             ImportedDocument orders = ImportedDocument.fromRegistry(yaml("orders.retries: 1"), false);
             assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
 
-            unread.onApplied(ImportedDocument.fromRegistry(ImportedDocument.absent("shared"), false), false);
-            unread.onApplied(orders, true);
+            assertThat(unread.onRead(ImportedDocument.fromRegistry(ImportedDocument.absent("shared"), false)))
+                    .isFalse();
+            assertThat(unread.onRead(orders)).isTrue();
             assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
             assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
             assertThat(registration.current()).isEmpty();
 
-            unread.onApplied(orders, false);
+            assertThat(unread.onRead(ImportedDocument.fromRegistry(ImportedDocument.absent("orders"), false)))
+                    .isFalse();
             assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
             assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
             assertThat(registration.current()).isPresent();
