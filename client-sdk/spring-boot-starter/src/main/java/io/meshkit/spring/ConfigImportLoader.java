@@ -107,7 +107,12 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
                     .map(record -> select(resource, record))
                     .toList();
         } catch (RegistryException unreachable) {
-            return loadFromCacheOrSkip(resource, unreachable);
+            return loadFromCacheOrSkip(resource, unreachable).stream()
+                    .map(imported ->
+                            resource.isForDefaultProfile(imported.document().getName())
+                                    ? imported.ifReadable()
+                                    : imported)
+                    .toList();
         }
     }
 
@@ -152,18 +157,16 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
         if (directory != null) {
             ConfigCache cache = new ConfigCache(directory);
             List<ImportedDocument> cachedDocuments = resource.documents.stream()
-                    .map(cache::read)
+                    .map(name -> cache.read(name)
+                            .or(() -> resource.isForDefaultProfile(name)
+                                    ? Optional.of(ImportedDocument.absent(name))
+                                    : Optional.empty()))
                     .flatMap(Optional::stream)
                     .map(document -> ImportedDocument.offline(document, resource.isRequired(document.getName())))
                     .filter(imported -> imported.exists() || !imported.isRequired())
                     .toList();
             // A partial set would give the application a combination of values that it has never run with.
-            // The default profile's document has no copy if the credential cannot read it.
-            if (resource.documents.stream()
-                    .allMatch(name -> resource.isForDefaultProfile(name)
-                            || cachedDocuments.stream()
-                                    .anyMatch(cached ->
-                                            cached.document().getName().equals(name)))) {
+            if (cachedDocuments.size() == resource.documents.size()) {
                 log.warn(problem + "; using the copy in " + directory + ", which may be out of date");
                 return cachedDocuments;
             }
@@ -172,12 +175,7 @@ final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
             throw registryUnreachable(resource, problem, cause);
         }
         log.warn(problem + "; the application starts, but is not ready without it");
-        // The credential need not cover the default profile's document, which would then never arrive.
-        return resource.documents.stream()
-                .map(name -> resource.isForDefaultProfile(name)
-                        ? ImportedDocument.offline(ImportedDocument.absent(name), false)
-                        : ImportedDocument.unread(name))
-                .toList();
+        return resource.documents.stream().map(ImportedDocument::unread).toList();
     }
 
     private static MeshKitSettingException importFailed(ConfigImport resource, String name, RegistryException cause) {

@@ -1,5 +1,7 @@
 package io.meshkit.spring;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigReporter;
 import io.meshkit.client.Informer;
 import io.meshkit.client.InformerHandler;
@@ -10,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * to {@link ConfigUpdates}, which refreshes the application. Thread-safe.
  */
 final class ConfigWatcher implements AutoCloseable {
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MeshKitClient client;
     private final ConfigReporter reporter;
@@ -34,9 +40,35 @@ final class ConfigWatcher implements AutoCloseable {
 
     /** Starts watching the document, unless it is already watched. */
     void add(ImportedDocument imported) {
-        if (names.add(imported.getName())) {
+        if (!names.add(imported.getName())) {
+            return;
+        }
+        if (imported.mayBeUnreadable()) {
+            Thread.ofVirtual().name("meshkit-config-access").start(() -> watchIfReadable(imported));
+        } else {
             watch(imported);
         }
+    }
+
+    /** A watch that is forbidden would retry for good, and keep the application's health down. */
+    private void watchIfReadable(ImportedDocument imported) {
+        String name = imported.document().getName();
+        while (!closed) {
+            try {
+                var unused = client.config().get(name);
+                break;
+            } catch (RegistryException e) {
+                if (e.code() == ErrorCode.FORBIDDEN) {
+                    onChange(ImportedDocument.fromRegistry(ImportedDocument.absent(name), false));
+                    return;
+                }
+                if (!e.code().retryable()) {
+                    break;
+                }
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+        watch(imported);
     }
 
     private void watch(ImportedDocument imported) {

@@ -45,41 +45,47 @@ final class ImportedDocument {
         NONE
     }
 
+    private enum Need {
+        REQUIRED,
+        OPTIONAL,
+        /** Optional, and left out if the credential cannot read it. */
+        IF_READABLE;
+
+        static Need of(boolean required) {
+            return required ? REQUIRED : OPTIONAL;
+        }
+    }
+
     private final ConfigDocument document;
-    private final boolean required;
+    private final Need need;
     private final Origin origin;
     private final @Nullable MeshKitProperties candidateSource;
 
-    /**
-     * Creates a version of a document.
-     *
-     * @param required false if the import is optional
-     */
     private ImportedDocument(
-            ConfigDocument document, boolean required, Origin origin, @Nullable MeshKitProperties candidateSource) {
+            ConfigDocument document, Need need, Origin origin, @Nullable MeshKitProperties candidateSource) {
         this.document = document;
-        this.required = required;
+        this.need = need;
         this.origin = origin;
         this.candidateSource = candidateSource;
     }
 
     static ImportedDocument fromRegistry(ConfigDocument document, boolean required) {
-        return new ImportedDocument(document, required, Origin.REGISTRY, null);
+        return new ImportedDocument(document, Need.of(required), Origin.REGISTRY, null);
     }
 
     /** Returns the candidate of a release with which the application starts, from the registry with these settings. */
     static ImportedDocument candidate(ConfigDocument document, boolean required, MeshKitProperties source) {
-        return new ImportedDocument(document, required, Origin.REGISTRY, source);
+        return new ImportedDocument(document, Need.of(required), Origin.REGISTRY, source);
     }
 
     /** Returns a cached or absent document, for use while the registry is unreachable. */
     static ImportedDocument offline(ConfigDocument document, boolean required) {
-        return new ImportedDocument(document, required, Origin.CACHE, null);
+        return new ImportedDocument(document, Need.of(required), Origin.CACHE, null);
     }
 
     /** Stands for an optional document that neither the registry nor the cache could supply. */
     static ImportedDocument unread(String name) {
-        return new ImportedDocument(absent(name), false, Origin.NONE, null);
+        return new ImportedDocument(absent(name), Need.OPTIONAL, Origin.NONE, null);
     }
 
     static ConfigDocument absent(String name) {
@@ -134,7 +140,16 @@ final class ImportedDocument {
     }
 
     boolean isRequired() {
-        return required;
+        return need == Need.REQUIRED;
+    }
+
+    /** Returns the default profile's document of a start at which nobody could tell whether the credential may read it. */
+    ImportedDocument ifReadable() {
+        return new ImportedDocument(document, Need.IF_READABLE, origin, candidateSource);
+    }
+
+    boolean mayBeUnreadable() {
+        return need == Need.IF_READABLE;
     }
 
     /** Returns the settings of the registry if this was imported as a {@link #candidate}. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.util.Structs;
 import com.google.protobuf.util.Values;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigRelease;
@@ -14,7 +15,6 @@ import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.RecordMeta;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -246,7 +246,7 @@ class ConfigImportTest {
     }
 
     @Test
-    void localCopy_isUsedWhileTheRegistryIsUnreachable_butNotIfItRefuses() throws InterruptedException, IOException {
+    void localCopy_isUsedWhileTheRegistryIsUnreachable_butNotIfItRefuses() throws InterruptedException {
         String cache = "--meshkit.config.cache-directory=" + directory.resolve("cache");
         node.documents.put("orders", yaml("orders: {name: good, retries: 1}"));
         assertThat(settings(IMPORT, cache)).isEqualTo("good 1");
@@ -257,13 +257,6 @@ class ConfigImportTest {
 
         node.close();
         assertThat(settings(IMPORT, IMPATIENT, cache)).isEqualTo("good 1");
-        // This is the cache of a credential that cannot read that document, which must then not be watched either.
-        Files.delete(directory.resolve("cache/orders-default.binpb"));
-        try (ConfigurableApplicationContext context = run(IMPORT, IMPATIENT, cache)) {
-            assertThat(ImportedDocument.findAllIn(context.getEnvironment()))
-                    .extracting(ImportedDocument::getName)
-                    .containsExactly("meshkit:orders");
-        }
         assertThatThrownBy(() -> run(IMPORT, IMPATIENT)).hasMessageContaining("The registry is unreachable");
     }
 
@@ -349,8 +342,13 @@ class ConfigImportTest {
             assertThat(unread.onRead(ImportedDocument.fromRegistry(ImportedDocument.absent("orders"), false)))
                     .isFalse();
             assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+            assertThat(availability.getReadinessState())
+                    .as("while the default profile's documents are unknown")
+                    .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+
+            node.refusal = ErrorCode.FORBIDDEN;
+            Await.until(() -> registration.current().isPresent());
             assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
-            assertThat(registration.current()).isPresent();
         }
     }
 }
