@@ -59,10 +59,6 @@ final class HeldLease {
         return row.getKind().equals("peer");
     }
 
-    static boolean isWorker(LeaseRow row) {
-        return row.getKind().equals("worker");
-    }
-
     long ttlNanos() {
         return TimeUnit.MILLISECONDS.toNanos(row.getTtlMs());
     }
