@@ -26,6 +26,7 @@ import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.tls.PemMaterial;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -177,21 +178,17 @@ public final class LoginCommand implements Callable<Integer> {
     }
 
     private SignInTokens signIn(SignInClient client) throws IOException, InterruptedException {
-        boolean reauthenticate = SignIn.hasAnyLogout(NewContext.parentDirectory(streams));
+        Instant logout = SignIn.lastLogout(NewContext.parentDirectory(streams)).orElse(null);
         if (usesDevice()) {
-            if (reauthenticate) {
-                // The device flow has no way to ask for the password.
-                streams.note(
-                        "the code signs in whoever the browser is signed in as. If others use it, open a private window");
-            }
             return DeviceFlow.run(
                     client,
+                    logout,
                     (address, code) -> prompt(
                             "On any device, open this address and confirm the code " + Visible.escapeLine(code),
                             address));
         }
         try {
-            return BrowserFlow.run(client, port, reauthenticate, address -> {
+            return BrowserFlow.run(client, port, logout != null, address -> {
                 prompt("Sign in with a browser on this machine", address);
                 if (!noBrowser) {
                     Browsers.open(address, streams);

@@ -10,7 +10,9 @@ import io.meshkit.v1.StartDeviceSignInRequest;
 import io.meshkit.v1.StartDeviceSignInResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Signs in with a code that the person enters on another device (RFC 8628). */
 public final class DeviceFlow {
@@ -22,24 +24,26 @@ public final class DeviceFlow {
     /**
      * Returns the tokens.
      *
+     * @param logout the time of the last logout, after which the person must have entered their password; or null
      * @param showCode receives the address that the person must open, and the code to enter there
      */
-    public static SignInTokens run(SignInClient client, BiConsumer<String, String> showCode)
+    public static SignInTokens run(SignInClient client, @Nullable Instant logout, BiConsumer<String, String> showCode)
             throws InterruptedException {
-        StartDeviceSignInResponse started = client.take(
-                SignInServiceGrpc.getStartDeviceSignInMethod(), StartDeviceSignInRequest.getDefaultInstance());
+        StartDeviceSignInRequest.Builder start = StartDeviceSignInRequest.newBuilder();
+        timeSince(logout).ifPresent(start::setMaxAge);
+        StartDeviceSignInResponse started = client.take(SignInServiceGrpc.getStartDeviceSignInMethod(), start.build());
         showCode.accept(SignInClient.requireAddress(started.getUrl()), started.getUserCode());
-        FinishDeviceSignInRequest poll = FinishDeviceSignInRequest.newBuilder()
-                .setFlow(started.getFlow())
-                .build();
+        FinishDeviceSignInRequest.Builder poll =
+                FinishDeviceSignInRequest.newBuilder().setFlow(started.getFlow());
         long intervalSeconds = Math.max(1, started.getInterval().getSeconds());
         Instant end = Instant.now().plusSeconds(started.getLifetime().getSeconds());
         RegistryException outage = null;
         while (Instant.now().isBefore(end)) {
             Thread.sleep(Duration.ofSeconds(intervalSeconds));
+            timeSince(logout).ifPresent(poll::setMaxAge);
             try {
                 FinishDeviceSignInResponse response =
-                        client.take(SignInServiceGrpc.getFinishDeviceSignInMethod(), poll);
+                        client.take(SignInServiceGrpc.getFinishDeviceSignInMethod(), poll.build());
                 if (response.hasTokens()) {
                     return response.getTokens();
                 }
@@ -59,5 +63,11 @@ public final class DeviceFlow {
                         ErrorCode.UNAUTHENTICATED,
                         "the code has expired",
                         "Get a new one with: omnirelay login --device");
+    }
+
+    private static Optional<com.google.protobuf.Duration> timeSince(@Nullable Instant time) {
+        return Optional.ofNullable(time)
+                .map(then -> RegistryException.millis(
+                        Math.max(0, Duration.between(then, Instant.now()).toMillis())));
     }
 }

@@ -19,6 +19,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -109,13 +110,17 @@ public final class SignIn {
         return obsolete.toString();
     }
 
-    /** Returns true if a browser may still have the session of someone who has logged out in one of the subdirectories. */
-    public static boolean hasAnyLogout(Path parent) throws IOException {
+    /** Returns the time of the last logout in any subdirectory, if a browser may still have that person's session. */
+    public static Optional<Instant> lastLogout(Path parent) throws IOException {
         if (!Files.isDirectory(parent)) {
-            return false;
+            return Optional.empty();
         }
         try (Stream<Path> directories = Files.list(parent)) {
-            return directories.anyMatch(directory -> Files.exists(directory.resolve(LOGOUT_FILE)));
+            return directories
+                    .map(directory -> directory.resolve(LOGOUT_FILE).toFile().lastModified())
+                    .filter(unixMs -> unixMs > 0)
+                    .max(Long::compare)
+                    .map(Instant::ofEpochMilli);
         }
     }
 

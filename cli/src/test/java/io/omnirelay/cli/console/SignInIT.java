@@ -186,6 +186,14 @@ class SignInIT {
         watch.process().destroy();
         assertThat(admin.ok("mesh", "audit", "list", "--outcome", "denied", "--json"))
                 .doesNotContain("lost access");
+
+        // The browser still has Bob's session when the next person confirms a code in it.
+        bob.cli().ok("logout");
+        Running next = site.startLogin(bob.subject());
+        browser.visit(next.await("http://\\S+\\n").strip());
+        browser.press("Continue");
+        browser.await("document.querySelector('[name=password]')");
+        next.process().destroy();
     }
 
     @Test

@@ -61,13 +61,13 @@ class SignInTest {
                 Files.createDirectory(directory.resolve("desk")).resolve(SignIn.TOKEN_FILE));
         SignInTokens tokens = SignInTokens.newBuilder().setToken("t").build();
         var unused = SignIn.create(desk, tokens);
-        assertThat(SignIn.hasAnyLogout(directory)).isFalse();
+        assertThat(SignIn.lastLogout(directory)).isEmpty();
 
         unused = SignIn.of(desk).orElseThrow().remove();
         unused = SignIn.create(desk, tokens);
-        assertThat(SignIn.hasAnyLogout(directory)).isTrue();
+        assertThat(SignIn.lastLogout(directory)).isPresent();
 
         SignIn.forgetLogout(desk);
-        assertThat(SignIn.hasAnyLogout(directory)).isFalse();
+        assertThat(SignIn.lastLogout(directory)).isEmpty();
     }
 }

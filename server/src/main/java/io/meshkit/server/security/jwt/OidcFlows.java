@@ -2,6 +2,7 @@ package io.meshkit.server.security.jwt;
 
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
@@ -39,6 +40,7 @@ import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCScopeValue;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
 import com.nimbusds.openid.connect.sdk.Prompt;
+import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenClaimsVerifier;
 import io.meshkit.api.ErrorCode;
@@ -56,6 +58,7 @@ import io.meshkit.v1.FinishDeviceSignInResponse;
 import io.meshkit.v1.FinishSignInRequest;
 import io.meshkit.v1.RefreshSignInRequest;
 import io.meshkit.v1.SignInTokens;
+import io.meshkit.v1.StartDeviceSignInRequest;
 import io.meshkit.v1.StartDeviceSignInResponse;
 import io.meshkit.v1.StartSignInRequest;
 import io.meshkit.v1.StartSignInResponse;
@@ -64,8 +67,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Date;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import net.minidev.json.JSONObject;
 import org.jspecify.annotations.Nullable;
 
@@ -163,7 +168,8 @@ public final class OidcFlows {
                 requestTokens(provider, exchange, SINGLE_USE_TIMEOUT), new Nonce(flow.getNonce()), scopes(provider));
     }
 
-    StartDeviceSignInResponse startDevice() throws IOException, InterruptedException, ParseException {
+    StartDeviceSignInResponse startDevice(StartDeviceSignInRequest request)
+            throws IOException, InterruptedException, ParseException {
         ProviderDescription provider = client.discover(issuer());
         if (!provider.offers("device_authorization_endpoint")) {
             throw RegistryException.precondition(
@@ -172,17 +178,19 @@ public final class OidcFlows {
         }
         // Keycloak can require PKCE here too, and other providers ignore it.
         CodeVerifier verifier = new CodeVerifier();
-        HTTPRequest request = new DeviceAuthorizationRequest.Builder(clientId)
+        DeviceAuthorizationRequest.Builder authorization = new DeviceAuthorizationRequest.Builder(clientId)
                 .endpointURI(provider.endpoint("device_authorization_endpoint"))
                 .scope(scopes(provider))
                 .customParameter(
                         "code_challenge",
                         CodeChallenge.compute(CodeChallengeMethod.S256, verifier)
                                 .getValue())
-                .customParameter("code_challenge_method", CodeChallengeMethod.S256.getValue())
-                .build()
-                .toHTTPRequest();
-        HTTPResponse response = send(provider, request, IssuerClient.TIMEOUT);
+                .customParameter("code_challenge_method", CodeChallengeMethod.S256.getValue());
+        if (request.hasMaxAge()) {
+            authorization.customParameter(
+                    "max_age", Long.toString(request.getMaxAge().getSeconds()));
+        }
+        HTTPResponse response = send(provider, authorization.build().toHTTPRequest(), IssuerClient.TIMEOUT);
         if (!response.indicatesSuccess()) {
             throw errors.refusal(ErrorObject.parse(response));
         }
@@ -217,10 +225,37 @@ public final class OidcFlows {
         boolean slowDown = DeviceAuthorizationGrantError.SLOW_DOWN.equals(error);
         FinishDeviceSignInResponse.Builder result =
                 FinishDeviceSignInResponse.newBuilder().setSlowDown(slowDown);
-        return (slowDown || DeviceAuthorizationGrantError.AUTHORIZATION_PENDING.equals(error)
-                        ? result
-                        : result.setTokens(tokens(response, null, scopes(provider))))
-                .build();
+        if (slowDown || DeviceAuthorizationGrantError.AUTHORIZATION_PENDING.equals(error)) {
+            return result.build();
+        }
+        SignInTokens tokens = tokens(response, null, scopes(provider));
+        if (request.hasMaxAge()
+                && secondsSinceAuthentication(tokens) > request.getMaxAge().getSeconds() + 1) {
+            throw RegistryException.of(
+                    ErrorCode.UNAUTHENTICATED,
+                    "the browser has confirmed the code with a session from before the last logout, which may be someone else's",
+                    "Sign in again, and confirm the code in a private window"
+                            + logoutUrl(provider)
+                                    .map(url -> ", or first end that session at " + url)
+                                    .orElse("."));
+        }
+        return result.setTokens(tokens).build();
+    }
+
+    /** Both times are from the provider's clock, in whole seconds. Returns 0 if the ID token does not say. */
+    private static long secondsSinceAuthentication(SignInTokens tokens) throws ParseException {
+        try {
+            JWTClaimsSet claims = JWTParser.parse(tokens.getToken()).getJWTClaimsSet();
+            Date authenticated = claims.getDateClaim(IDTokenClaimsSet.AUTH_TIME_CLAIM_NAME);
+            return authenticated == null
+                    ? 0
+                    : Duration.between(
+                                    authenticated.toInstant(),
+                                    claims.getIssueTime().toInstant())
+                            .toSeconds();
+        } catch (java.text.ParseException e) {
+            throw new ParseException("the ID token's auth_time is not a time", e);
+        }
     }
 
     SignInTokens refresh(RefreshSignInRequest request) throws IOException, InterruptedException, ParseException {
@@ -244,13 +279,7 @@ public final class OidcFlows {
     EndSignInResponse end(EndSignInRequest request) throws IOException, InterruptedException {
         ProviderDescription provider = client.discover(issuer());
         EndSignInResponse.Builder response = EndSignInResponse.newBuilder();
-        if (endsSessions && provider.offers("end_session_endpoint")) {
-            // The usual hint is left out. It is the ID token, which would stay valid in the browser's history.
-            response.setUrl(
-                    new LogoutRequest(provider.endpoint("end_session_endpoint"), null, null, clientId, null, null, null)
-                            .toURI()
-                            .toString());
-        }
+        logoutUrl(provider).ifPresent(response::setUrl);
         if (!request.getRefreshToken().isEmpty() && provider.offers("revocation_endpoint")) {
             TokenRevocationRequest revocation = new TokenRevocationRequest(
                     provider.endpoint("revocation_endpoint"), clientId, new RefreshToken(request.getRefreshToken()));
@@ -258,6 +287,17 @@ public final class OidcFlows {
                     .indicatesSuccess());
         }
         return response.build();
+    }
+
+    private Optional<String> logoutUrl(ProviderDescription provider) throws IOException {
+        if (!endsSessions || !provider.offers("end_session_endpoint")) {
+            return Optional.empty();
+        }
+        // The usual hint is left out. It is the ID token, which would stay valid in the browser's history.
+        return Optional.of(
+                new LogoutRequest(provider.endpoint("end_session_endpoint"), null, null, clientId, null, null, null)
+                        .toURI()
+                        .toString());
     }
 
     private static String required(String value) {

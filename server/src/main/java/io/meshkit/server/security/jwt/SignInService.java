@@ -97,7 +97,7 @@ public final class SignInService implements SignInServiceGrpc.AsyncService {
     @Override
     public void startDeviceSignIn(
             StartDeviceSignInRequest request, StreamObserver<StartDeviceSignInResponse> observer) {
-        respond(observer, OidcFlows::startDevice);
+        respond(observer, provider -> provider.startDevice(request));
     }
 
     @Override

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.server.runtime.config.ConfigFiles;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.v1.BrowserSignIn;
@@ -16,6 +17,7 @@ import io.meshkit.v1.FinishDeviceSignInRequest;
 import io.meshkit.v1.FinishSignInRequest;
 import io.meshkit.v1.RefreshSignInRequest;
 import io.meshkit.v1.SignInTokens;
+import io.meshkit.v1.StartDeviceSignInRequest;
 import io.meshkit.v1.StartDeviceSignInResponse;
 import io.meshkit.v1.StartSignInRequest;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
@@ -83,7 +86,10 @@ class OidcFlowsTest {
                 tokenStatus != 200
                         ? "{\"error\": \"" + tokenError + "\", \"error_description\": \"for s3cret\"}"
                         : "{\"token_type\": \"Bearer\", \"access_token\": \"a\", \"scope\": \"email\", \"id_token\": \""
-                                + keys.token(claims -> claims.issuer(issuer).issueTime(new Date())) + "\"}";
+                                + keys.token(claims -> claims.issuer(issuer)
+                                        .issueTime(new Date())
+                                        .claim("auth_time", Instant.now().getEpochSecond() - 600))
+                                + "\"}";
             default -> "{}";
         };
         byte[] bytes = body.replace("@", issuer).getBytes(StandardCharsets.UTF_8);
@@ -98,7 +104,7 @@ class OidcFlowsTest {
 
     @Test
     void deviceFlow_hasPkceAndTheSecret_andTheRefreshAsksForAnIdToken() throws Exception {
-        StartDeviceSignInResponse started = flows.startDevice();
+        StartDeviceSignInResponse started = flows.startDevice(StartDeviceSignInRequest.getDefaultInstance());
         SignInTokens tokens = flows.finishDevice(FinishDeviceSignInRequest.newBuilder()
                         .setFlow(started.getFlow())
                         .build())
@@ -117,6 +123,23 @@ class OidcFlowsTest {
                 .containsOnly("Basic "
                         + Base64.getEncoder().encodeToString("meshkit:s3cret".getBytes(StandardCharsets.UTF_8)));
         assertThat(refreshed.getRefreshToken()).isEqualTo("kept");
+    }
+
+    @Test
+    void deviceFlow_refusesASessionFromBeforeTheLogout_ifTheProviderHasAskedForNoPassword() throws Exception {
+        FinishDeviceSignInRequest.Builder poll = FinishDeviceSignInRequest.newBuilder()
+                .setFlow(flows.startDevice(StartDeviceSignInRequest.getDefaultInstance())
+                        .getFlow());
+
+        assertThat(flows.finishDevice(poll.setMaxAge(Times.duration(700_000)).build())
+                        .hasTokens())
+                .isTrue();
+        assertThatThrownBy(() -> flows.finishDevice(
+                        poll.setMaxAge(Times.duration(500_000)).build()))
+                .isInstanceOfSatisfying(RegistryException.class, refusal -> {
+                    assertThat(refusal.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+                    assertThat(refusal.detail().getHint()).contains("private window", issuer + "/logout");
+                });
     }
 
     @ParameterizedTest
