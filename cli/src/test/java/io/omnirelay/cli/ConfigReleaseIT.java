@@ -124,6 +124,10 @@ class ConfigReleaseIT {
         assertThatThrownBy(() -> write("put db", secret)).hasMessageContaining("was purged");
         write("put db --request-id used", "clean");
         assertThatThrownBy(() -> write("put db --request-id used", secret)).hasMessageContaining("request id");
+        write("release db --steps 50", "candidate");
+        assertThatThrownBy(() -> write("put db", secret)).hasMessageContaining("is being released");
+        assertThatThrownBy(() -> write("release db", secret)).hasMessageContaining("is being released");
+        cli.ok("mesh", "config", "abort", "db");
         try (MeshKitClient client = MeshKitClient.open(ClientContext.load(quorum))) {
             TransactRequest transaction = TransactRequest.newBuilder()
                     .addOperations(TransactionOperation.newBuilder()

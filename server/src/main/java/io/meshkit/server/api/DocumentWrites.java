@@ -1,54 +1,17 @@
 package io.meshkit.server.api;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.ConfigDocument;
-import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.PurgeConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
-import io.meshkit.v1.RegistryRecord;
-import io.meshkit.v1.ReleaseConfigRequest;
 import io.meshkit.v1.RestoreRequest;
-import io.meshkit.v1.TransactRequest;
-import java.util.List;
 import java.util.function.Function;
 
 /** What a node does with a mutation that writes config documents, before it proposes it. */
 final class DocumentWrites {
     private DocumentWrites() {}
-
-    /** Returns the names of the documents for which the request has content. */
-    static List<String> namesIn(Message request) {
-        return switch (request) {
-            case PutConfigRequest put -> List.of(put.getName());
-            case PatchConfigRequest patch ->
-                List.of(ConfigKind.CONFIG.refOrDefault(patch.getName()).name());
-            case ReleaseConfigRequest release -> List.of(release.getName());
-            case TransactRequest transaction ->
-                writesIn(transaction).stream()
-                        .flatMap(write -> namesIn(write).stream())
-                        .toList();
-            case RestoreRequest restore ->
-                restore.getPart().getRecordsList().stream()
-                        .filter(RegistryRecord::hasConfig)
-                        .map(record -> record.getConfig().getName())
-                        .toList();
-            default -> List.of();
-        };
-    }
-
-    /** Returns the operations of a transaction that write documents, or else the request itself. */
-    static List<Message> writesIn(Message request) {
-        return request instanceof TransactRequest transaction
-                ? transaction.getOperationsList().stream()
-                        .filter(operation -> operation.hasPutConfig() || operation.hasPatchConfig())
-                        .<Message>map(operation ->
-                                operation.hasPutConfig() ? operation.getPutConfig() : operation.getPatchConfig())
-                        .toList()
-                : List.of(request);
-    }
 
     static Message withoutPreconditions(Message request) {
         return Requests.withOptions(request, Etags.withoutPreconditions(Requests.options(request)));

@@ -5,7 +5,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
-import io.meshkit.domain.config.PurgedHashes;
+import io.meshkit.domain.config.PurgedWrites;
 import io.meshkit.domain.kernel.Dedupe;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.Bytes;
@@ -75,9 +75,9 @@ public record Mutations(
         // Admin mutations bypass the queue, so that operators can act on an overloaded quorum.
         try (TurnQueue.Turn turn = rpc.scope() == Scope.SCOPE_ADMIN ? null : queue.join(caller.name())) {
             // 1. Wait for the caller's turn. The retry of an applied mutation learns its outcome even under load.
-            boolean mayBePurged = mayHavePurgedContent(request);
-            boolean isApplied =
-                    (mayBePurged || (turn != null && turn.isWaiting())) && hasStoredOutcome(request, caller);
+            boolean isPurged = PurgedWrites.writesDocuments(request)
+                    && replica.read(view -> PurgedWrites.hasPurgedContent(view, request));
+            boolean isApplied = (isPurged || (turn != null && turn.isWaiting())) && hasStoredOutcome(request, caller);
             if (isApplied) {
                 release(turn);
             } else if (turn != null) {
@@ -98,12 +98,12 @@ public record Mutations(
             }
 
             // 3. Get the outcome: from the leader, which has the command replicated and applied, or from a snapshot.
-            if (isApplied || Commands.options(command).getDryRun()) {
+            if (isApplied || isPurged || Commands.options(command).getDryRun()) {
                 barrier.confirm(deadline);
             }
             long lingerMs = turn == null || isApplied ? 0 : ConnectionBurst.lingerMs(command, deadline.remainingMs());
-            if (mayBePurged && !Commands.options(command).getDryRun() && !isAnsweredLocally(command, isApplied)) {
-                DocumentWrites.writesIn(known).forEach(write -> requireNothingPurged(rpc, write, caller));
+            if (isPurged && !Commands.options(command).getDryRun()) {
+                requireAcceptance(rpc, command, caller);
             }
             CommandOutcome outcome = attempt(command, isApplied, false, lingerMs, deadline);
 
@@ -161,26 +161,16 @@ public record Mutations(
         }
     }
 
-    private boolean mayHavePurgedContent(Message request) {
-        List<String> names = DocumentWrites.namesIn(request);
-        return !names.isEmpty()
-                && replica.read(view -> names.stream().anyMatch(name -> PurgedHashes.exist(view, name)));
-    }
-
-    private boolean isAnsweredLocally(Command command, boolean isApplied) {
-        return isApplied
-                && replica.read(view ->
-                        stateMachine.earlierOutcome(view, command, false).isPresent());
-    }
-
-    /** The Raft log has every command that was proposed, so a refusal by the state machine would put the secret back on disk. */
-    private void requireNothingPurged(Rpc rpc, Message request, Principal caller) {
-        // This node may be behind, so any other error is left to the leader.
-        Command trial = Commands.wrap(DocumentWrites.withoutPreconditions(request), caller.caller());
-        ErrorDetail refusal = replica.read(view -> stateMachine.dryRun(view, trial, clock.millis()))
-                .getRejection();
-        if (refusal.getField().equals(PurgedHashes.OVERRIDE_FIELD)) {
-            throw rejection(refusal, rpc, caller);
+    /**
+     * The Raft log has every command that was proposed, so a refusal by the state machine, for whatever reason, would put
+     * the secret back on disk. Such a command is therefore proposed only if its dry run is accepted.
+     */
+    private void requireAcceptance(Rpc rpc, Command command, Principal caller) {
+        CommandOutcome outcome = replica.read(view -> stateMachine
+                .earlierOutcome(view, command, true)
+                .orElseGet(() -> stateMachine.dryRun(view, command, clock.millis())));
+        if (outcome.hasRejection()) {
+            throw rejection(outcome.getRejection(), rpc, caller);
         }
     }
 
