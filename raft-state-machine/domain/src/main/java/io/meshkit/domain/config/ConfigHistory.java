@@ -143,7 +143,7 @@ public final class ConfigHistory {
         ConfigDocument after = change.getAfter().getConfig();
         ConfigDocument before = change.getBefore().getConfig();
         ConfigRelease release = EncodedDocuments.releaseOf(after);
-        return switch (release.getState()) {
+        Optional<ConfigVersionRow> made = switch (release.getState()) {
             case CONFIG_RELEASE_STATE_UNSPECIFIED, UNRECOGNIZED -> Optional.of(toRow(after, entry.getReason()));
             case CONFIG_RELEASE_STATE_RUNNING -> Optional.empty();
             case CONFIG_RELEASE_STATE_PROMOTED -> Optional.of(toRow(EncodedDocuments.currentVersion(after), release));
@@ -155,6 +155,10 @@ public final class ConfigHistory {
                                 .equals(release.getCandidate()))
                         .map(record -> toRow(EncodedDocuments.candidateVersion(record), release));
         };
+        long previous = revision(EncodedDocuments.currentVersion(before));
+        return made.map(row -> previous < revision(row.getConfig())
+                ? row.toBuilder().setPreviousRevision(previous).build()
+                : row);
     }
 
     /**
@@ -188,7 +192,11 @@ public final class ConfigHistory {
                             EncodedDocuments.currentVersion(change.getBefore().getConfig());
                     rows.putIfAbsent(revision(before), toRow(before, ""));
                 }
-                versionMadeBy(change, entry).ifPresent(row -> rows.put(revision(row.getConfig()), row));
+                versionMadeBy(change, entry)
+                        .map(row -> featureLevel < FeatureLevel.UNIQUE_VERSIONS
+                                ? row.toBuilder().clearPreviousRevision().build()
+                                : row)
+                        .ifPresent(row -> rows.put(revision(row.getConfig()), row));
             }
         }
         rowsByDocument.forEach((name, rows) -> moveToHistoryTable(

@@ -36,6 +36,7 @@ public record Version(ConfigVersion summary, @Nullable ConfigDocument config) {
                                         ? "restored from a backup, as of revision " + meta.getRestoredFromRevision()
                                         : row.getReason())
                         .setReleaseState(row.getReleaseState())
+                        .setPreviousRevision(row.getPreviousRevision())
                         .setPurged(!EncodedDocuments.hasContent(config))
                         .build(),
                 config);

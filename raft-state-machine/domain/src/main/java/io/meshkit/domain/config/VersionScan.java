@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest versions of one document, collected from its record, the journal and the history table. The state and the
- * predecessor of each follow from the versions after it, so they are not stored. Not thread-safe.
+ * The newest versions of one document, collected from its record, the journal and the history table. The state of
+ * each follows from the versions after it, so it is not stored. Not thread-safe.
  */
 final class VersionScan {
     private final StoreView view;
@@ -207,8 +207,11 @@ final class VersionScan {
                 // A version that a restore has written has replaced one of those that the restore has undone.
                 boolean followsUndone = config.getMeta().getRestoredFromRevision() > 0
                         || (!isInEffect && ConfigReleases.wasCurrent(summary.build()));
+                long inferred = followsUndone ? previous : previousInEffect;
+                boolean isKnown = config.getMeta().getRestoredFromRevision() == 0
+                        && byPosition.containsKey(2 * summary.getPreviousRevision());
                 summary.setState(stateOf(summary.build(), isInEffect))
-                        .setPreviousRevision(followsUndone ? previous : previousInEffect);
+                        .setPreviousRevision(isKnown ? summary.getPreviousRevision() : inferred);
             }
             if (config != null && config.getMeta().getCreateRevision() == summary.getRevision()) {
                 summary.clearPreviousRevision();
@@ -243,12 +246,15 @@ final class VersionScan {
                     && ConfigReleases.wasCurrent(entry.getValue().summary())
                     && meta.getCreateRevision() == createRevision
                     && meta.getModRevision() <= revisionMax
-                    // A restore of 0.7.0 has left no mark but the numbers, which repeat.
+                    // Where 0.7.0 has compacted the journal, its restores have left no mark but the numbers, which
+                    // repeat.
                     && meta.getVersion() <= numberMax) {
                 positions.add(entry.getKey());
                 numberMax = meta.getVersion() - 1;
-                revisionMax =
-                        meta.getRestoredFromRevision() > 0 ? meta.getRestoredFromRevision() : meta.getModRevision();
+                long previous = meta.getRestoredFromRevision() > 0
+                        ? meta.getRestoredFromRevision()
+                        : entry.getValue().summary().getPreviousRevision();
+                revisionMax = previous > 0 ? previous : meta.getModRevision();
             }
         }
         return positions;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 
 /** A registry with the document "app", which is a text or a structured document. */
 abstract class ConfigFixture {
-    final Registry registry = new Registry().atNewestLevel();
+    Registry registry = new Registry().atNewestLevel();
     boolean isStructured;
 
     @AfterEach

@@ -114,6 +114,29 @@ class ConfigVersionsTest extends ConfigFixture {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void versionsThatRelease7HasUndone_areNoPredecessors_afterTheUpgrade(boolean isCompacted) {
+        registry.close();
+        registry = new Registry().atLevel(7);
+        long good = ok(put("good"));
+        Backup backup = backup();
+        ok(put("bad"));
+        ok(put("worse"));
+        backup.restore(registry);
+        ok(put("again"));
+        backup.restore(registry);
+        registry.atLevel(8);
+        ok(put("experiment"));
+        if (isCompacted) {
+            compact();
+        }
+
+        assertThat(states()).containsExactly("4 CURRENT", "2 UNDONE", "3 UNDONE", "2 UNDONE", "1 REPLACED");
+        assertThat(history().getVersions(0).getPreviousRevision()).isEqualTo(good);
+        assertThat(history().getVersions(1).getPreviousRevision()).isEqualTo(good);
+    }
+
     @Test
     void number_findsAnyVersionThatTheJournalHas() {
         for (int number = 1; number <= 60; number++) {
