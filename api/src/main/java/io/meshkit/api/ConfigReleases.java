@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 
 /** Says which version of a config document an instance gets during a gradual release. */
 public final class ConfigReleases {
-    private static final int POSITIONS = 1_000_000_000;
+    /** The number of positions, and the threshold that selects every instance. */
+    public static final int POSITIONS = 1_000_000_000;
 
     private ConfigReleases() {}
 
@@ -46,6 +47,36 @@ public final class ConfigReleases {
         return plan.getInstancesList().contains(instance)
                 || (plan.getLabelsCount() > 0
                         && labels.entrySet().containsAll(plan.getLabelsMap().entrySet()));
+    }
+
+    /** Returns the plan as it was requested, without the names that the registry has added. */
+    public static ConfigReleasePlan planOf(ConfigRelease release) {
+        List<String> names = release.getPlan().getInstancesList();
+        return release.getAddedToPlan() == 0
+                ? release.getPlan()
+                : release.getPlan().toBuilder()
+                        .clearInstances()
+                        .addAllInstances(names.subList(
+                                0, names.size() - addedToPlan(release).size()))
+                        .build();
+    }
+
+    /** Returns the names that the registry has added to the plan, for chosen clients that read nothing else. */
+    public static List<String> addedToPlan(ConfigRelease release) {
+        List<String> names = release.getPlan().getInstancesList();
+        return names.subList(names.size() - Math.clamp(release.getAddedToPlan(), 0, names.size()), names.size());
+    }
+
+    /** Returns the requested plan, with the times that it omits taken from the defaults. */
+    public static ConfigReleasePlan withTimesOf(ConfigReleasePlan defaults, ConfigReleasePlan requested) {
+        ConfigReleasePlan.Builder plan = requested.toBuilder();
+        if (!requested.hasWait()) {
+            plan.setWait(defaults.getWait());
+        }
+        if (!requested.hasProgressDeadline() && defaults.hasProgressDeadline()) {
+            plan.setProgressDeadline(defaults.getProgressDeadline());
+        }
+        return plan.build();
     }
 
     public static boolean hasLeft(ConfigReleaseInstance instance) {

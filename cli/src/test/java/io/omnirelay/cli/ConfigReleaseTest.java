@@ -8,6 +8,7 @@ import io.meshkit.testing.Await;
 import io.meshkit.testing.Slow;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.GetConfigStatusRequest;
 import io.omnirelay.internal.config.InstanceIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -149,6 +150,25 @@ class ConfigReleaseTest extends GrantedCredentials {
     }
 
     @Test
+    void instanceThatHangsInACandidate_isOutdatedAfterTheAbort() throws Exception {
+        write("put stuck", "port: 1\n");
+        GetConfigStatusRequest status =
+                GetConfigStatusRequest.newBuilder().setName("stuck").build();
+        CompletableFuture<Void> listener = new CompletableFuture<>();
+        try (LiveConfig<Settings> live = operator.config().watch("stuck", Settings.class)) {
+            live.onChange(_ -> listener.join());
+            write("release stuck --instance " + InstanceIdentity.processName(), "port: 2\n");
+            Await.until(() -> live.get().port() == 2);
+            ok("config abort stuck");
+            Await.until(() ->
+                    live.get().port() == 1 && operator.config().status(status).getOutdated() == 1);
+
+            listener.complete(null);
+            Await.until(() -> operator.config().status(status).getApplied() == 1);
+        }
+    }
+
+    @Test
     void apply_releasesAChangeByItsPlan_once() throws Exception {
         String file = """
                 apiVersion: meshkit.io/v1
@@ -176,6 +196,14 @@ class ConfigReleaseTest extends GrantedCredentials {
                 + record.getRelease().getCandidate().getModRevision());
         assertThat(operator.config().get("planned").getRelease().getPlan().getPercentagesList())
                 .containsExactly(10, 100);
+
+        assertThat(run("apply @planned.yaml").toString()).contains("release.plan.wait was changed by");
+        Files.writeString(state.resolve("wider.yaml"), file.formatted(2).replace("[10, 100], wait: 60s", "[50, 100]"));
+        assertThat(run("diff @wider.yaml").out()).contains("percentages").doesNotContain("a: 2");
+        ok("apply @wider.yaml");
+        assertThat(operator.config().get("planned").getRelease().getPercentage())
+                .isEqualTo(50);
+        assertThat(ok("apply @wider.yaml")).contains("1 unchanged");
 
         Files.writeString(state.resolve("reverted.yaml"), file.formatted(1).replace("c1", "c2"));
         assertThat(run("apply @reverted.yaml --set planned").toString()).contains("is being released");

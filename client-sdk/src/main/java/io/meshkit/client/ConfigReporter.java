@@ -71,14 +71,24 @@ public final class ConfigReporter implements BackgroundTask, AutoCloseable {
      * Returns the version of a document that this instance should use and report: the candidate of a release that is meant
      * for it, or else the current version. From the first call on, releases count on this instance, so pass every change
      * of the document through this method. A step of a release usually leaves the result equal to the one before.
+     * After another result, the instance counts as outdated until you report a version as applied or rejected.
      */
     public ConfigDocument select(ConfigDocument document) {
         // The first check must see the instance as it is without the candidate.
         noteRelease(document).ifPresent(HealthWatch::start);
-        synchronized (this) {
-            Optional.ofNullable(reports.get(document.getName())).ifPresent(this::send);
+        ConfigDocument version = instance.select(document);
+        noteSelected(version);
+        return version;
+    }
+
+    /** An instance that hangs in a version must not go on saying that the one before is in effect. */
+    private synchronized void noteSelected(ConfigDocument version) {
+        ConfigReport report = reports.get(version.getName());
+        if (report != null) {
+            boolean isNew = !versionOf(version).equals(report.getApplied())
+                    && !versionOf(version).equals(report.getRejected());
+            update(report.toBuilder().setApplying(report.getApplying() || isNew).build());
         }
-        return instance.select(document);
     }
 
     /** Returns the health watch if it has to be started. */
@@ -136,9 +146,7 @@ public final class ConfigReporter implements BackgroundTask, AutoCloseable {
             report.setApplied(versionOf(document));
             ConfigReport previous = reports.getOrDefault(document.getName(), ConfigReport.getDefaultInstance());
             // After an aborted release, the operator still needs to see why its candidate was rejected.
-            if (previous.getApplied().equals(report.getApplied())
-                    && previous.getRejected().getRevision()
-                            > report.getApplied().getRevision()) {
+            if (previous.getRejected().getRevision() > report.getApplied().getRevision()) {
                 report.setRejected(previous.getRejected()).setReason(previous.getReason());
             }
         }
@@ -158,6 +166,7 @@ public final class ConfigReporter implements BackgroundTask, AutoCloseable {
             update((previousReport == null
                             ? ConfigReport.newBuilder().setName(document.getName())
                             : previousReport.toBuilder())
+                    .clearApplying()
                     .setRejected(versionOf(document))
                     .setReason(truncate(reason, ConfigReportLimits.REASON_CHARS_MAX))
                     .build());

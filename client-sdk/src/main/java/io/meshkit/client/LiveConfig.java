@@ -148,7 +148,7 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
     }
 
     /** Adds a listener that is called, in order, whenever a new value differs from the previous one. It may block.
-     * A release counts its candidate as applied when the listeners have returned, and as rejected if one throws. */
+     * A version counts as applied when the listeners have returned, and a candidate as rejected if one throws. */
     public LiveConfig<T> onChange(Consumer<? super T> listener) {
         Objects.requireNonNull(listener, "listener");
         Callback callback = supervision.callback("an onChange listener");
@@ -201,39 +201,33 @@ public final class LiveConfig<T> implements BackgroundTask, AutoCloseable {
                 return;
             }
             BoundValue<T> previous = currentValue;
-            BoundValue<T> bound = new BoundValue<>(value, config.getMeta().getModRevision());
-            currentValue = bound;
+            currentValue = new BoundValue<>(value, config.getMeta().getModRevision());
             problem = null;
             versions.succeeded();
             List<Function<T, Optional<Throwable>>> toCall =
                     previous == null || previous.value().equals(value) ? List.of() : List.copyOf(listeners);
-            if (!isCandidate || toCall.isEmpty()) {
+            if (previous == null) {
                 reporter.applied(config);
+                loaded.complete(true);
+                return;
             }
-            loaded.complete(true);
-            if (!toCall.isEmpty()) {
-                listenerExecutor.execute(() -> {
-                    List<Throwable> thrown = toCall.stream()
-                            .flatMap(listener -> listener.apply(value).stream())
-                            .toList();
-                    if (isCandidate) {
-                        confirm(config, bound, thrown);
-                    }
-                });
-            }
+            // A version without a call is queued too, because the listeners may still hang in an earlier one.
+            listenerExecutor.execute(() -> {
+                List<Throwable> thrown = toCall.stream()
+                        .flatMap(listener -> listener.apply(value).stream())
+                        .toList();
+                confirm(config, isCandidate ? thrown : List.of());
+            });
         }
 
-        private void confirm(ConfigDocument candidate, BoundValue<T> bound, List<Throwable> thrown) {
-            // The lock keeps this report from overtaking that of a later version.
-            synchronized (reporter) {
-                if (!thrown.isEmpty()) {
-                    reporter.rejected(
-                            candidate,
-                            "an onChange listener threw "
-                                    + thrown.getFirst().getClass().getName());
-                } else if (revision() == bound.revision()) {
-                    reporter.applied(candidate);
-                }
+        private void confirm(ConfigDocument version, List<Throwable> thrown) {
+            if (!thrown.isEmpty()) {
+                reporter.rejected(
+                        version,
+                        "an onChange listener threw "
+                                + thrown.getFirst().getClass().getName());
+            } else if (revision() == version.getMeta().getModRevision()) {
+                reporter.applied(version);
             }
         }
 

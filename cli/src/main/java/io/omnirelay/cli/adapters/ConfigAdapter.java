@@ -39,7 +39,7 @@ public final class ConfigAdapter extends RecordAdapter {
         ConfigDocument.Builder config = ((ConfigDocument) super.withoutServerFields(message)).toBuilder();
         ConfigRelease release = config.getRelease();
         return (hasCandidate(config) || isForRelease(config)
-                        ? config.setRelease(ConfigRelease.newBuilder().setPlan(release.getPlan()))
+                        ? config.setRelease(ConfigRelease.newBuilder().setPlan(ConfigReleases.planOf(release)))
                         : config.clearRelease())
                 .build();
     }
@@ -78,11 +78,17 @@ public final class ConfigAdapter extends RecordAdapter {
             if (!hasSameContent(config, hasCandidate(stored) ? ConfigReleases.candidate(stored) : stored)) {
                 return config.build();
             }
-            config.clearText()
-                    .clearDocument()
-                    .mergeFrom(stored.toBuilder().clearMeta().build());
+            ConfigDocument.Builder desired = stored.toBuilder().setMeta(config.getMeta());
+            if (hasCandidate(stored)) {
+                desired.getReleaseBuilder()
+                        .setPlan(ConfigReleases.withTimesOf(
+                                stored.getRelease().getPlan(),
+                                config.getRelease().getPlan()));
+                return desired.build();
+            }
+            config = desired;
         }
-        // A file never changes or ends a release.
+        // An export or a file without a plan never changes or ends a release.
         return config.clearRelease()
                 .clearCandidateDocument()
                 .clearCandidateText()
@@ -122,7 +128,7 @@ public final class ConfigAdapter extends RecordAdapter {
     public @Nullable Message updateRequest(Message desired, Message existing) {
         ConfigDocument config = (ConfigDocument) desired;
         ConfigDocument stored = (ConfigDocument) existing;
-        if (!isForRelease(config)) {
+        if (!isForRelease(config) && !changesPlan(config, stored)) {
             return writeRequest(config, stored);
         }
         // A release has no labels, so these are written first.
@@ -134,9 +140,15 @@ public final class ConfigAdapter extends RecordAdapter {
     @Override
     public List<Message> earlyStateChanges(Message desired, Message existing) {
         ConfigDocument config = (ConfigDocument) desired;
-        return isForRelease(config)
-                ? List.of(releaseRequest(config, config.getRelease().getPlan()))
-                : List.of();
+        ConfigReleasePlan plan = config.getRelease().getPlan();
+        if (changesPlan(config, (ConfigDocument) existing)) {
+            return List.of(releaseRequest(ConfigReleases.candidate(config), plan));
+        }
+        return isForRelease(config) ? List.of(releaseRequest(config, plan)) : List.of();
+    }
+
+    private static boolean changesPlan(ConfigDocument desired, ConfigDocument stored) {
+        return hasCandidate(desired) && !desired.getRelease().equals(stored.getRelease());
     }
 
     @Override

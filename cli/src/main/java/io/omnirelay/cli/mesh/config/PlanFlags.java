@@ -64,7 +64,7 @@ final class PlanFlags {
     ConfigReleasePlan planFor(@Nullable ConfigDocument record) {
         return applyTo(
                 record != null && ConfigReleases.isRunning(record.getRelease())
-                        ? record.getRelease().getPlan()
+                        ? ConfigReleases.planOf(record.getRelease())
                         : ConfigReleasePlan.newBuilder()
                                 .addAllPercentages(namesTargets() ? List.of() : DEFAULT_STEPS)
                                 .build());

@@ -89,7 +89,7 @@ final class StatusView {
             return version + " was " + Names.format(release.getState())
                     + (release.getOutcome().isEmpty() ? "" : ": " + Visible.escapeLine(release.getOutcome())) + ".";
         }
-        List<Integer> steps = ConfigReleases.steps(release.getPlan());
+        List<Integer> steps = ConfigReleases.steps(ConfigReleases.planOf(release));
         return version + " is being released, at step " + (steps.indexOf(release.getPercentage()) + 1) + " of "
                 + steps.size()
                 + (release.getPercentage() == 0 ? " (chosen instances)" : " (" + release.getPercentage() + " %)")

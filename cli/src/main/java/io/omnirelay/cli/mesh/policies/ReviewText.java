@@ -63,8 +63,8 @@ final class ReviewText {
             before = ConfigReleases.current(old);
             after = ConfigReleases.isRunning(document.getRelease())
                     ? ConfigReleases.candidate(document).toBuilder()
-                            .setRelease(ConfigRelease.newBuilder()
-                                    .setPlan(document.getRelease().getPlan()))
+                            .setRelease(
+                                    ConfigRelease.newBuilder().setPlan(ConfigReleases.planOf(document.getRelease())))
                             .build()
                     : ConfigReleases.current(document);
         }

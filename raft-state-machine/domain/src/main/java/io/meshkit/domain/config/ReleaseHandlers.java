@@ -195,19 +195,12 @@ public final class ReleaseHandlers {
                     ? earlier.getPlan().toBuilder()
                     : defaults.setProgressDeadline(Times.duration(PROGRESS_DEADLINE_MS_DEFAULT));
         }
-        ConfigReleasePlan.Builder plan = requested.toBuilder();
-        if (!requested.hasWait()) {
-            plan.setWait(defaults.getWait());
-        }
-        if (!requested.hasProgressDeadline() && defaults.hasProgressDeadline()) {
-            plan.setProgressDeadline(defaults.getProgressDeadline());
-        }
-        return plan.build();
+        return ConfigReleases.withTimesOf(defaults.build(), requested);
     }
 
     private static Decision<ConfigDocument> replacePlan(ConfigDocument record, ConfigReleasePlan plan) {
         ConfigRelease release = record.getRelease();
-        if (plan.equals(release.getPlan())) {
+        if (plan.equals(ConfigReleases.planOf(release))) {
             return Decision.put(record);
         }
         return ConfigReleases.steps(plan).stream()
@@ -215,10 +208,18 @@ public final class ReleaseHandlers {
                 .findFirst()
                 .map(step -> put(
                         record,
-                        release.toBuilder().setPlan(plan).setPercentage(step).clearReached()))
+                        withPlan(release, plan, ConfigReleases.addedToPlan(release))
+                                .setPercentage(step)
+                                .clearReached()))
                 .orElseGet(() -> Decision.refuse(Errors.precondition(
                         "the release has reached " + release.getPercentage() + " % of the instances, and cannot shrink",
                         "Specify a higher percentage, or run: omnirelay mesh config abort " + record.getName())));
+    }
+
+    private static ConfigRelease.Builder withPlan(ConfigRelease release, ConfigReleasePlan plan, List<String> added) {
+        return release.toBuilder()
+                .setPlan(plan.toBuilder().addAllInstances(added))
+                .setAddedToPlan(added.size());
     }
 
     private static Decision<ConfigDocument> advance(
@@ -226,7 +227,10 @@ public final class ReleaseHandlers {
         return ConfigReleases.isRunning(record.getRelease())
                 ? put(
                         record,
-                        record.getRelease().toBuilder()
+                        withPlan(
+                                        record.getRelease(),
+                                        ConfigReleases.planOf(record.getRelease()),
+                                        request.getAddedToPlanList())
                                 .setPercentage(request.getPercentage())
                                 .setThreshold(request.getThreshold())
                                 .setReached(request.getReached())
@@ -248,8 +252,9 @@ public final class ReleaseHandlers {
 
     private static ConfigRelease.Builder ended(
             CommandContext context, ConfigRelease release, ConfigReleaseState state) {
-        ConfigRelease.Builder ended =
-                release.toBuilder().setState(state).setOutcome(context.options().getReason());
+        ConfigRelease.Builder ended = withPlan(release, ConfigReleases.planOf(release), List.of())
+                .setState(state)
+                .setOutcome(context.options().getReason());
         context.displayName().ifPresent(ended::setEndedByName);
         return context.featureLevel() < FeatureLevel.RELEASE_INSTANCES
                 ? ended

@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -42,6 +43,9 @@ public final class ReleaseRun {
     private final long startMs;
     private final Members members;
     private int threshold;
+
+    /** The members that do not read the list of instances, and so are named in the plan. */
+    private final SortedSet<String> addedToPlan;
 
     /** The release as the record had it at the last decision. */
     private ConfigRelease release;
@@ -69,6 +73,7 @@ public final class ReleaseRun {
         this.lastProgressMs = nowMs;
         this.members = new Members(release, nowMs);
         this.threshold = release.getThreshold();
+        this.addedToPlan = new TreeSet<>(ConfigReleases.addedToPlan(release));
         this.hasSurvivor = release.getReached() > 0;
     }
 
@@ -90,7 +95,7 @@ public final class ReleaseRun {
     public Optional<Message> next(
             RecordMeta meta, ConfigRelease stored, Observations observed, boolean canList, Moment now) {
         if (stored.getPercentage() != release.getPercentage()
-                || !stored.getPlan().equals(release.getPlan())) {
+                || !ConfigReleases.planOf(stored).equals(ConfigReleases.planOf(release))) {
             beginStep(now.monotonicMs());
         }
         release = stored;
@@ -103,6 +108,10 @@ public final class ReleaseRun {
         addSelfSelected(instances, now);
         updateMembers(instances, observed.isComplete(), now);
         int share = observed.isComplete() ? fillShare(instances, canList, now) : 0;
+
+        if (canList) {
+            selectOldClients(instances);
+        }
 
         List<ConfigReleaseInstance> list = canList ? members.toStored() : List.of();
         MutationOptions.Builder options = MutationOptions.newBuilder()
@@ -131,7 +140,7 @@ public final class ReleaseRun {
                 .filter(report -> !members.contains(position) && report.isRunning())
                 .filter(report -> report.content().getNamed()
                         || report.content().getUse() == ReleaseReport.Use.USE_REJECTED
-                        || (position < threshold
+                        || (position < Math.max(threshold, release.getThreshold())
                                 && (release.getInstancesCount() == 0
                                         || !report.content().getKnowsRelease())))
                 .max(Comparator.comparingLong(Report::receivedMs))
@@ -177,18 +186,17 @@ public final class ReleaseRun {
                         .count();
         int share = Math.ceilDiv(running.size() * release.getPercentage(), ALL_PERCENT) + (int) others;
 
-        Predicate<Report> followsList = report -> canList && report.content().getKnowsRelease();
         List<Map.Entry<Integer, Report>> waiting = running.entrySet().stream()
                 .filter(instance -> !members.contains(instance.getKey()))
-                .sorted(Comparator.comparing(instance -> followsList.test(instance.getValue())
-                        && !instance.getValue().isHealthy()))
+                .sorted(Comparator.comparing(
+                        instance -> canList && !instance.getValue().isHealthy()))
                 .toList();
         boolean mayRaiseThreshold = true;
         for (Map.Entry<Integer, Report> instance : waiting) {
             Report report = instance.getValue();
             // An instance that is gone already would look as if the candidate had crashed it.
             boolean isChosen = members.size() < share && isRecent(report) && !report.isOverdue();
-            if (!followsList.test(report)) {
+            if (!canList) {
                 // The threshold cannot skip an instance.
                 mayRaiseThreshold &= isChosen;
                 isChosen = mayRaiseThreshold;
@@ -199,6 +207,30 @@ public final class ReleaseRun {
             }
         }
         return share;
+    }
+
+    /**
+     * Clients of 0.7.0 know only the plan and the threshold. Below 100 %, the threshold would also select new instances
+     * beyond the step's share.
+     */
+    private void selectOldClients(SortedMap<Integer, List<Report>> instances) {
+        List<ReleaseReport> running = instances.values().stream()
+                .flatMap(List::stream)
+                .filter(Report::isRunning)
+                .map(Report::content)
+                .toList();
+        running.forEach(report -> addedToPlan.remove(report.getInstance()));
+        running.stream()
+                .filter(report -> !report.getKnowsRelease() && !report.getNamed())
+                .forEach(report -> addedToPlan.add(report.getInstance()));
+        addedToPlan.removeIf(instance -> !members.contains(ConfigReleases.position(release, instance)));
+        if (release.getPercentage() == ALL_PERCENT
+                && (!addedToPlan.isEmpty() || threshold == ConfigReleases.POSITIONS)) {
+            threshold = ConfigReleases.POSITIONS;
+            addedToPlan.clear();
+        } else {
+            threshold = 0;
+        }
     }
 
     /**
@@ -253,6 +285,7 @@ public final class ReleaseRun {
         }
         int percentage = nextPercentage().filter(_ -> obstacle.isEmpty()).orElse(release.getPercentage());
         boolean hasChanged = threshold != release.getThreshold()
+                || !List.copyOf(addedToPlan).equals(ConfigReleases.addedToPlan(release))
                 || members.size() != release.getReached()
                 || !list.equals(release.getInstancesList());
         // The first list takes the place of the threshold, so it must not leave anybody out.
@@ -268,6 +301,7 @@ public final class ReleaseRun {
                 .setName(name)
                 .setPercentage(percentage)
                 .setThreshold(threshold)
+                .addAllAddedToPlan(addedToPlan)
                 .setReached(members.size())
                 .addAllInstances(list)
                 .build());

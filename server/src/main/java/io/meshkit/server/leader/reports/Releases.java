@@ -3,6 +3,7 @@ package io.meshkit.server.leader.reports;
 import static io.meshkit.domain.replication.ReplicationKind.REPLICATION;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -69,7 +70,7 @@ final class Releases {
             ListReleaseReportsRequest request = ListReleaseReportsRequest.newBuilder()
                     .setName(name)
                     .setRelease(ConfigRelease.newBuilder()
-                            .setPlan(release.getPlan())
+                            .setPlan(ConfigReleases.planOf(release))
                             .setCandidate(release.getCandidate()))
                     .build();
             Optional<Message> command = state.run()

@@ -70,6 +70,7 @@ final class ReportStore {
             long sinceMs,
             long receivedMs,
             boolean needsRestart,
+            boolean isApplying,
             @Nullable Participant participant) {
         /** Returns true if the instance has stopped cleanly during a release, which must not take that for a crash. */
         boolean isWithdrawn() {
@@ -86,6 +87,7 @@ final class ReportStore {
                     sinceMs,
                     receivedMs,
                     needsRestart,
+                    isApplying,
                     participant);
         }
 
@@ -214,6 +216,7 @@ final class ReportStore {
                     Math.max(0, unixMs - Times.ms(report.getAge())),
                     now,
                     report.getNeedsRestart(),
+                    report.getApplying(),
                     report.getAcceptsCandidates() ? Participant.of(report, intervalMs) : null);
             if (!add(usage, newReport, freedBytes) && !add(usage, newReport.withoutReason(), freedBytes)) {
                 incompleteUntilMs[dropSlot(key.document())] = now + TTL_MS;

@@ -30,6 +30,9 @@ record ReportedVersions(ConfigVersionId record, ConfigRelease release) {
         if (isCandidate(report.rejected()) || isCurrent(report.rejected())) {
             return ConfigInstanceState.CONFIG_INSTANCE_STATE_REJECTED;
         }
+        if (report.isApplying()) {
+            return ConfigInstanceState.CONFIG_INSTANCE_STATE_OUTDATED;
+        }
         if (report.needsRestart() && (isCandidate(report.applied()) || isCurrent(report.applied()))) {
             return ConfigInstanceState.CONFIG_INSTANCE_STATE_NEEDS_RESTART;
         }

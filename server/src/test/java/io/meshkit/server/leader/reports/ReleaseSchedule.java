@@ -150,7 +150,7 @@ final class ReleaseSchedule {
         }
     }
 
-    /** Clients of 0.7.0 select themselves by the threshold, so their share is not exact after scaling. */
+    /** Until the upgrade is finalized, clients select themselves by the threshold, so the share is not exact after scaling. */
     private void checkShare(int reachedBefore) {
         fleet.instances.stream()
                 .filter(SimulatedInstance::isRunning)

@@ -89,14 +89,17 @@ class ReleasesTest {
         assertThat(fleet.release().getEndedBy()).isEqualTo("meshkit:upkeep");
     }
 
-    @Test
-    void scalingUp_keepsTheShare_andACanaryThatLeavesIsReplaced() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void scalingUp_keepsTheShare_andACanaryThatLeavesIsReplaced(boolean areOfRelease7) {
         add(2);
+        fleet.instances.forEach(instance -> instance.isOfRelease7 = areOfRelease7);
         begin(steps(5));
         fleet.run(20_000);
         SimulatedInstance canary = fleet.withCandidate().getFirst();
 
         add(38);
+        fleet.instances.forEach(instance -> instance.isOfRelease7 = areOfRelease7);
         fleet.run(20_000);
         assertThat(fleet.withCandidate()).hasSize(2).contains(canary);
 
