@@ -7,6 +7,7 @@ import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.MutationOptions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +36,18 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
     }
 
     /**
-     * Acquires the lock. Contenders get it in the order of their arrival, and at most 64 can wait.
+     * Waits until this object holds the lock. See {@link #tryLock} for the order and the errors.
+     *
+     * @return this object, for a try-with-resources statement
+     */
+    public FencedLock lock() throws InterruptedException {
+        var unused = tryLock(ChronoUnit.FOREVER.getDuration());
+        return this;
+    }
+
+    /**
+     * Acquires the lock. Contenders get it in the order in which they join the registry's queue, which has 64 places. Any
+     * number of threads of one client can wait, and they take at most eight of those places at a time.
      *
      * @param timeout how long to wait for other holders. The calls to the registry have the client's deadline
      * @return false if the registry has confirmed, after the timeout, that another contender holds the lock
@@ -49,8 +61,25 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
         close();
         long start = System.nanoTime();
         long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        try (LockQueues.Wait wait = election.client().lockQueues().join(election.scope())) {
+            boolean mayQueue = wait.awaitPlace(timeoutNanos);
+            try {
+                return acquire(mayQueue, start, timeoutNanos);
+            } catch (RegistryException e) {
+                // Without a place in the queue, this is how the registry says that the lock has a holder.
+                if (!mayQueue
+                        && e.code() == ErrorCode.PRECONDITION_FAILED
+                        && e.detail().getMessage().contains(" is already held by ")) {
+                    return false;
+                }
+                throw e;
+            }
+        }
+    }
+
+    private boolean acquire(boolean mayQueue, long start, long timeoutNanos) throws InterruptedException {
         while (true) {
-            LeadershipHandle handle = campaign();
+            LeadershipHandle handle = campaign(mayQueue);
             lastCampaign = handle;
             long remainingNanos = timeoutNanos - (System.nanoTime() - start);
             try {
@@ -91,13 +120,13 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
         }
     }
 
-    private LeadershipHandle campaign() throws InterruptedException {
+    private LeadershipHandle campaign(boolean mayQueue) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
         var request = CampaignRequest.newBuilder()
                 .setCandidateId("lock-" + UUID.randomUUID())
-                .setQueue(true);
+                .setQueue(mayQueue);
         var campaign = election.campaignAsync(TaskStatus.Kind.LOCK, request, ttl, reason -> {});
         try {
             return campaign.get();
@@ -152,7 +181,7 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
             throw RegistryException.of(
                     ErrorCode.LEASE_EXPIRED,
                     "lock " + election.scope() + " is not held",
-                    "Call tryLock first, and check that it returns true.");
+                    "Call lock first, or check that tryLock returns true.");
         }
         return handle;
     }

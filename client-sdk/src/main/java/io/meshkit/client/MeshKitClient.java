@@ -70,6 +70,7 @@ public class MeshKitClient implements AutoCloseable {
     private final PeerRegistrations registrations = new PeerRegistrations(this);
     private final Ownership ownership = new Ownership(this);
     private final AbandonedCampaigns abandonedCampaigns = new AbandonedCampaigns(this);
+    private final LockQueues lockQueues = new LockQueues();
     /** Reports to the registry which versions of config documents this process has applied or rejected. */
     private final ReportSender configReports;
 
@@ -510,6 +511,10 @@ public class MeshKitClient implements AutoCloseable {
 
     SuspendAwareClock clock() {
         return clock;
+    }
+
+    LockQueues lockQueues() {
+        return lockQueues;
     }
 
     AbandonedCampaigns abandonedCampaigns() {

@@ -10,7 +10,13 @@ import io.meshkit.testing.Await;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,6 +59,32 @@ class FencedLockIT {
             assertThatThrownBy(() -> client.peers().register(peer, stale)).isInstanceOf(RegistryException.class);
             assertThat(client.peers().register(peer, next.guarded()).hasPeer()).isTrue();
             Await.until("the first holder knows of its loss", () -> !paused.isHeld());
+        }
+    }
+
+    @Test
+    void hundredThreadsOfOneClient_allGetTheLock_oneAtATime(MeshKitClient client) throws Exception {
+        AtomicInteger holders = new AtomicInteger();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Callable<Boolean> impatient = () -> client.lock("crowded").tryLock(Duration.ofMillis(100));
+            try (FencedLock first = client.lock("crowded").lock()) {
+                for (Future<Boolean> attempt : threads.invokeAll(Collections.nCopies(100, impatient))) {
+                    assertThat(attempt.get()).isFalse();
+                }
+                assertThat(first.isHeld()).isTrue();
+            }
+
+            Callable<Long> patient = () -> {
+                try (FencedLock lock = client.lock("crowded").lock()) {
+                    assertThat(holders.incrementAndGet()).isOne();
+                    long token = lock.fencingToken();
+                    holders.decrementAndGet();
+                    return token;
+                }
+            };
+            assertThat(threads.invokeAll(Collections.nCopies(100, patient)).stream()
+                            .map(Future::resultNow))
+                    .doesNotHaveDuplicates();
         }
     }
 }
