@@ -74,6 +74,18 @@ final class ExpiryGuard {
         return expirable;
     }
 
+    /**
+     * Returns true if the overdue lease is a worker's that still has time to reconnect. Its shards would otherwise move to
+     * whichever worker returns first.
+     */
+    boolean holdsWorker(HeldLease lease) {
+        if (!HeldLease.isWorker(lease.row) || !isBounded()) {
+            return false;
+        }
+        recovery.update(List.of(lease));
+        return recovery.covers(lease, clock.nanos());
+    }
+
     private List<Hold> updateHolds(long nowNanos) {
         if (isBounded()) {
             unlimited.reset();

@@ -59,6 +59,10 @@ final class HeldLease {
         return row.getKind().equals("peer");
     }
 
+    static boolean isWorker(LeaseRow row) {
+        return row.getKind().equals("worker");
+    }
+
     long ttlNanos() {
         return TimeUnit.MILLISECONDS.toNanos(row.getTtlMs());
     }

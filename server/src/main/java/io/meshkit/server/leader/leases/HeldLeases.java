@@ -152,8 +152,8 @@ record HeldLeases(
             if (table.get(lease.id()) != lease || table.overduePeerLeases().containsKey(lease.id())) {
                 continue;
             }
-            // A proposal or a keep-alive for this lease is in progress, so check again soon.
-            if (!lease.isIdle()) {
+            // A proposal or a keep-alive for this lease is in progress or expected, so check again soon.
+            if (!lease.isIdle() || (lease.isDue(now) && guard.holdsWorker(lease))) {
                 table.schedule(lease, now + RETRY_NANOS);
             } else if (!lease.needsStep(clock.now(), checkpointIntervalNanos())) {
                 table.schedule(lease, lease.nextCheckNanos(checkpointIntervalNanos()));

@@ -24,7 +24,7 @@ final class RecoveryHold implements Hold {
 
     private final Supplier<LeaseSettings> settings;
     private final LeaseClock clock;
-    /** By peer id, because a peer whose TTL has passed during the outage returns with a new lease. */
+    /** By peer id or worker name, because a peer whose TTL has passed during the outage returns with a new lease. */
     private final Map<String, Held> heldPeers = new HashMap<>();
 
     private @Nullable Window window;
@@ -106,7 +106,7 @@ final class RecoveryHold implements Hold {
 
     /** Records a keep-alive or a registration. */
     void recordContact(LeaseRow row) {
-        Held held = HeldLease.isPeer(row) ? heldPeers.remove(row.getName()) : null;
+        Held held = HeldLease.isPeer(row) || HeldLease.isWorker(row) ? heldPeers.remove(row.getName()) : null;
         // Only its first return counts, or one unstable peer could hold all others.
         if (held != null && !held.hasReturned() && isOpen(held.window())) {
             renew(held.window());

@@ -419,4 +419,37 @@ class ExpiryGuardTest {
         mesh.pass(70);
         assertThat(mesh.statuses("late")).containsOnly(PEER_STATUS_LEFT);
     }
+
+    @Test
+    void afterAnOutage_aWorkerKeepsItsLease_forOneWindow() {
+        mesh.start("w", "", 2, 10);
+        mesh.startWorker("w..0");
+        mesh.startWorker("w..1");
+        mesh.pass(45);
+        mesh.silence("orders/");
+        mesh.restart();
+
+        mesh.pass(25);
+        mesh.resume("orders/w..0");
+        mesh.pass(25);
+        assertThat(mesh.hasLease("orders/w..1")).isTrue();
+        mesh.pass(7);
+
+        assertThat(mesh.hasLease("orders/w..0")).isTrue();
+        assertThat(mesh.hasLease("orders/w..1")).isFalse();
+    }
+
+    @Test
+    void workerThatDiesAfterItsReturn_losesItsLeaseOnTime() {
+        mesh.start("w", "", 1, 10);
+        mesh.startWorker("w..0");
+        mesh.pass(45);
+        mesh.restart();
+        mesh.pass(5);
+
+        mesh.silence("orders/");
+        mesh.pass(11);
+
+        assertThat(mesh.hasLease("orders/w..0")).isFalse();
+    }
 }

@@ -12,15 +12,20 @@ import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.CreateClusterRequest;
 import io.meshkit.v1.FailoverMode;
 import io.meshkit.v1.GetLeaseSummaryResponse;
+import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
+import io.meshkit.v1.PeerLease;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.RegisterWorkerRequest;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.ServiceEndpoint;
+import io.meshkit.v1.Worker;
+import io.meshkit.v1.WorkerMutationResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -141,12 +146,32 @@ public final class SimulatedMesh implements AutoCloseable {
                                     .setAddress("host" + cluster + ":" + (i + 1))))
                     .setLeaseTtl(Durations.fromSeconds(ttlSeconds))
                     .build());
-            Instance instance = new Instance();
-            instance.leaseId = response.getPeer().getLease().getId();
-            instance.intervalMs = ttlSeconds * 1_000L / 3;
-            instance.nextMs = nowMs() + instance.intervalMs * (i + 1) / count;
-            instances.put(id, instance);
+            keepAlive(id, response.getPeer().getLease(), (i + 1.0) / count);
         }
+    }
+
+    /** Registers the peer as a worker, which the prefix {@code orders/PEER} selects. */
+    void startWorker(String peer) {
+        WorkerMutationResponse response = log.mutate(RegisterWorkerRequest.newBuilder()
+                .setWorker(Worker.newBuilder().setNamespace("orders").setNodeId(peer))
+                .setLeaseTtl(Durations.fromSeconds(10))
+                .build());
+        keepAlive("orders/" + peer, response.getWorker().getLease(), 1);
+    }
+
+    boolean hasLease(String id) {
+        return lessor().describe(List.of(instances.get(id).leaseId), Deadline.inMs(60_000))
+                        .getFirst()
+                        .getState()
+                != LeaseState.LEASE_STATE_ENDED;
+    }
+
+    private void keepAlive(String id, PeerLease lease, double firstAfterIntervals) {
+        Instance instance = new Instance();
+        instance.leaseId = lease.getId();
+        instance.intervalMs = Durations.toMillis(lease.getTtl()) / 3;
+        instance.nextMs = nowMs() + (long) (instance.intervalMs * firstAfterIntervals);
+        instances.put(id, instance);
     }
 
     /** Stops the keep-alives of the peers, as their death or a network cut does. */
