@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.BlockingShardHandler;
 import io.meshkit.client.Informer;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.OwnedShard;
-import io.meshkit.client.ShardHandler;
 import io.meshkit.client.ShardOwner;
 import io.meshkit.client.ShardOwnerOptions;
 import io.meshkit.client.ShardRoute;
@@ -21,8 +21,6 @@ import io.meshkit.v1.Worker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +32,7 @@ class ShardOwnerIT {
     private static final MutationOptions NO_OPTIONS = MutationOptions.getDefaultInstance();
 
     /** What a process was notified of. */
-    static final class Notifications implements ShardHandler {
+    static final class Notifications implements BlockingShardHandler {
         private final BlockingQueue<OwnedShard> got = new LinkedBlockingQueue<>();
         private final BlockingQueue<OwnedShard> lost = new LinkedBlockingQueue<>();
 
@@ -44,9 +42,8 @@ class ShardOwnerIT {
         }
 
         @Override
-        public CompletionStage<?> released(OwnedShard shard) {
+        public void release(OwnedShard shard) {
             assertThat(shard.isOwned()).isTrue();
-            return CompletableFuture.completedFuture(null);
         }
 
         @Override

@@ -1,0 +1,29 @@
+package io.meshkit.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A {@link ShardHandler} that finishes the work on a shard in a blocking method, instead of returning a stage. */
+public interface BlockingShardHandler extends ShardHandler {
+    /**
+     * Called on a virtual thread when the shard is moving to another process. Return when the work on it has stopped. No
+     * other process starts before that, unless the shard is lost: {@link #lost} may be called while this method runs.
+     *
+     * @throws Exception if the work continues; this method is then called again
+     */
+    void release(OwnedShard shard) throws Exception;
+
+    @Override
+    default CompletionStage<?> released(OwnedShard shard) {
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        Thread.ofVirtual().name("meshkit-release-" + shard.id()).start(() -> {
+            try {
+                release(shard);
+                stopped.complete(null);
+            } catch (Throwable e) { // The shard would otherwise wait for this thread for good.
+                stopped.completeExceptionally(e);
+            }
+        });
+        return stopped;
+    }
+}
