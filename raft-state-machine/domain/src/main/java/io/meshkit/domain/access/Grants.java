@@ -17,6 +17,7 @@ import io.meshkit.v1.MutationOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -214,7 +215,18 @@ public final class Grants implements Authority {
         if (RpcRule.includes(unrestrictedScope, rule.scope())) {
             return checkCredential(timeMs);
         }
-        return checkAccess(rule, ref, record, timeMs);
+        ErrorDetail error = checkAccess(rule, ref, record, timeMs);
+        return error == null
+                ? null
+                : naming(RequestedRecord.of(operation).filter(named -> named.covers(ref.name())), rule, error);
+    }
+
+    /** Replaces a refusal by one that names what the request has asked for. */
+    private ErrorDetail naming(Optional<RequestedRecord> requested, RpcRule rule, ErrorDetail error) {
+        return requested
+                .filter(_ -> error.getCode().equals(ErrorCode.FORBIDDEN.name()))
+                .map(named -> named.refusal(caller.principal(), rule))
+                .orElse(error);
     }
 
     @Override
@@ -322,12 +334,13 @@ public final class Grants implements Authority {
                     && grant.allows(rule, timeMs)
                     && grant.narrowing() != null
                     && grant.narrowing().canBeFilterOf(request, rule)) {
-                return limitedToSomeRecords(caller, rule).toBuilder()
+                error = limitedToSomeRecords(caller, rule).toBuilder()
                         .setHint("Restrict the request to those records." + WHOAMI_HINT)
                         .build();
+                break;
             }
         }
-        return error;
+        return naming(RequestedRecord.of(request), rule, error);
     }
 
     /** Returns true if the request's own filter limits the response to records that the caller's bindings cover. */

@@ -8,6 +8,7 @@ import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.ErrorDetail;
 import org.junit.jupiter.api.Test;
 
 class LockRoleTest {
@@ -31,6 +32,21 @@ class LockRoleTest {
 
             assertThat(campaign(registry, "mine-1")).isNull();
             assertThat(campaign(registry, "theirs")).isEqualTo(ErrorCode.FORBIDDEN);
+        }
+    }
+
+    @Test
+    void refusal_namesTheLockAndTheMissingGrant() {
+        try (Registry registry = Teams.registry(true)) {
+            Teams.grant(
+                    registry, TEAM, Binding.newBuilder().setRole("mesh.lock").addLocks("mine-*"));
+
+            ErrorDetail refusal = registry.mutate(
+                            TEAM, Make.request("Campaign scope: 'theirs' candidate_id: 'a' ttl { seconds: 60 }"))
+                    .error();
+
+            assertThat(refusal.getMessage()).endsWith("may not use Campaign on lock or election theirs");
+            assertThat(refusal.getHint()).contains("mesh.operate", "--lock theirs");
         }
     }
 
