@@ -16,8 +16,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.meshkit.api.DownReasons;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.ServiceCache;
 import io.meshkit.server.discovery.xds.AdsClient;
 import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.testing.Await;
 import io.meshkit.testing.Slow;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.DownReason;
@@ -419,6 +421,20 @@ class XdsTest {
 
         client.peers().cordon("silent", NONE);
         assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{}");
+    }
+
+    @Test
+    void clients_areTheXdsStreamsAndTheWatches_byPrincipal() throws Exception {
+        String principal = client.quorum().whoAmI().getPrincipal();
+        ads.want("endpoints", "orders").accept("endpoints");
+        try (ServiceCache cache = ServiceCache.of(client)) {
+            var unused = cache.get("orders");
+            unused = cache.get("another");
+
+            Await.until(() -> status().getClients() == 2);
+            assertThat(status().getClientsByPrincipalMap()).isEqualTo(Map.of(principal, 1, "reader", 1));
+        }
+        Await.until(() -> status().getClients() == 1);
     }
 
     @Test

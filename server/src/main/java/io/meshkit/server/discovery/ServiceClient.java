@@ -11,4 +11,4 @@ import java.util.Set;
  * @param services the services to which it subscribes
  * @param refusals why the client rejected (NACKed) its last update, by service
  */
-public record ServiceClient(String name, Set<String> services, Map<String, String> refusals) {}
+public record ServiceClient(String name, String principal, Set<String> services, Map<String, String> refusals) {}

@@ -12,6 +12,7 @@ import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceFindings;
 import io.meshkit.domain.services.ServiceNames;
 import io.meshkit.domain.services.ServiceSummaries;
+import io.meshkit.server.api.watch.PeerWatches;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.RpcHandlers;
 import io.meshkit.v1.DownReason;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,7 +39,7 @@ import java.util.stream.Stream;
 
 /**
  * Computes the health of each service from this node's discovery {@link Catalog}: its endpoints, the peers that are
- * down, its xDS clients, and findings such as a rejected xDS update. It serves the {@code GetServiceStatus} RPC and the
+ * down, its clients, and findings such as a rejected xDS update. It serves the {@code GetServiceStatus} RPC and the
  * related metrics. Thread-safe.
  */
 public record ServiceStatuses(
@@ -45,9 +47,11 @@ public record ServiceStatuses(
         Catalog catalog,
         CatalogFreshness freshness,
         Supplier<Stream<ServiceClient>> clients,
+        PeerWatches watches,
         Function<Deadline, GetLeaseSummaryResponse> leaseSummary) {
     private static final String KIND_PREFIX = "SERVICE_FINDING_KIND_";
     private static final int DOWN_ENDPOINTS_MAX = 1_000;
+    private static final int PRINCIPALS_MAX = 1_000;
 
     /** The maximum number of failed endpoints shown per service when all services are listed. */
     private static final int FAILURES_MAX = 3;
@@ -100,14 +104,12 @@ public record ServiceStatuses(
 
     /** Returns the status of the named service, or of all services if the name is empty. */
     private List<ServiceStatus> statuses(String requestedName, GetLeaseSummaryResponse leases) {
-        Map<String, Integer> subscribers = new HashMap<>();
+        List<ServiceClient> xdsClients = clients.get().toList();
+        ServiceClients allClients = new ServiceClients(xdsClients, watches.snapshot());
         Map<String, TreeMap<String, String>> refusals = new HashMap<>();
-        clients.get().forEach(client -> {
-            client.services().forEach(service -> subscribers.merge(service, 1, Integer::sum));
-            client.refusals()
-                    .forEach((service, reason) -> refusals.computeIfAbsent(service, unused -> new TreeMap<>())
-                            .put(client.name(), reason));
-        });
+        xdsClients.forEach(client -> client.refusals()
+                .forEach((service, reason) -> refusals.computeIfAbsent(service, unused -> new TreeMap<>())
+                        .put(client.name(), reason)));
         // A finding for each service that shares an address with another service.
         Map<String, ServiceFinding> overlaps = ServiceFindings.overlaps(catalog.services());
         List<ServiceStatus> statuses = new ArrayList<>();
@@ -123,6 +125,7 @@ public record ServiceStatuses(
                             .filter(endpoint -> endpoint.getDown().getReason() != DownReason.DOWN_REASON_STOPPED)
                             .limit(FAILURES_MAX)
                     : resolution.downEndpoints().limit(DOWN_ENDPOINTS_MAX);
+            SortedMap<String, Integer> byPrincipal = allClients.of(resolution.service());
             ServiceStatus.Builder status = ServiceStatus.newBuilder()
                     .setName(name)
                     .setHasRecord(resolution.hasRecord())
@@ -131,9 +134,16 @@ public record ServiceStatuses(
                     .setSummary(ServiceSummaries.of(resolution))
                     .addAllDown(downEndpoints.toList())
                     .setEndpoints(resolution.orWithSuspects().serving().size())
-                    .setClients(subscribers.getOrDefault(name, 0))
+                    .setClients(byPrincipal.values().stream()
+                            .mapToInt(Integer::intValue)
+                            .sum())
                     .addAllFindings(holdFindings(resolution, leases))
                     .addAllFindings(ServiceFindings.diagnose(resolution));
+            if (!requestedName.isEmpty()) {
+                byPrincipal.entrySet().stream()
+                        .limit(PRINCIPALS_MAX)
+                        .forEach(entry -> status.putClientsByPrincipal(entry.getKey(), entry.getValue()));
+            }
             Optional.ofNullable(overlaps.get(name)).ifPresent(status::addFindings);
             Optional.ofNullable(refusals.get(name)).map(this::rejectionFinding).ifPresent(status::addFindings);
             catalog.limit()

@@ -41,8 +41,13 @@ final class DiscoveryFeature {
                             "DNS port",
                             DnsServer.start(dns, socketsMax, api.admission, catalog, freshness, node.metrics()));
         }
-        ServiceStatuses statuses =
-                new ServiceStatuses(node.config().node(), catalog, freshness, xds::clients, api.leases::summary);
+        ServiceStatuses statuses = new ServiceStatuses(
+                node.config().node(),
+                catalog,
+                freshness,
+                xds::clients,
+                api.clientState.hub().peerWatches(),
+                api.leases::summary);
         statuses.register(node.metrics());
         statuses.addTo(api.rpcs);
         api.addStreams("xDS streams", xds.bind(), xds);

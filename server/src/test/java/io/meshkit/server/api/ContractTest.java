@@ -112,7 +112,7 @@ class ContractTest {
         new ScrubRpcHandlers(null).addTo(all);
         new ClockRepair(null, null, null, null).addTo(all);
         new AuthorityRpcHandlers(null, null, null, null).addTo(all);
-        new ServiceStatuses("n", null, null, null, null).addTo(all);
+        new ServiceStatuses("n", null, null, null, null, null).addTo(all);
         new ReportHandlers(null, null, null, null, null, null, null, null).addTo(all);
         return all;
     }

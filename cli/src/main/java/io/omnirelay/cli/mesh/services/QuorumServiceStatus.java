@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Fetches the data for {@code mesh services status} from all registry nodes and merges it, because each node knows only
- * the xDS clients that are connected to it.
+ * the clients that are connected to it.
  */
 final class QuorumServiceStatus {
     /** The deadline for the other nodes, after the first one has responded. */
@@ -34,7 +34,7 @@ final class QuorumServiceStatus {
     static GetServiceStatusResponse fetch(Session session, String name, PrintStream notes) {
         if (!VisibleServices.mayReadAll(session)) {
             GetServiceStatusResponse visibleStatus = VisibleServices.status(session, name);
-            notes.println("note: xDS clients are not counted, because you may not read the status of all services");
+            notes.println("note: clients are not counted, because you may not read the status of all services");
             return visibleStatus;
         }
         var method = DiscoveryServiceGrpc.getGetServiceStatusMethod();
@@ -67,7 +67,7 @@ final class QuorumServiceStatus {
                                 services.merge(service.getName(), service, QuorumServiceStatus::mergeClients));
             } catch (CompletionException e) {
                 notes.println("note: " + Visible.escapeLine(node)
-                        + " did not report its status; its xDS clients are not counted");
+                        + " did not report its status; its clients are not counted");
             }
         });
         return firstResponse.toBuilder()
@@ -76,9 +76,14 @@ final class QuorumServiceStatus {
                 .build();
     }
 
-    /** Adds another node's client count, and its reports of resources that an xDS client has rejected (NACK). */
+    /** Adds another node's clients, and its reports of resources that an xDS client has rejected (NACK). */
     private static ServiceStatus mergeClients(ServiceStatus mergedStatus, ServiceStatus nodeStatus) {
+        Map<String, Integer> byPrincipal = new TreeMap<>(mergedStatus.getClientsByPrincipalMap());
+        nodeStatus
+                .getClientsByPrincipalMap()
+                .forEach((principal, count) -> byPrincipal.merge(principal, count, Integer::sum));
         return mergedStatus.toBuilder()
+                .putAllClientsByPrincipal(byPrincipal)
                 .setClients(mergedStatus.getClients() + nodeStatus.getClients())
                 .addAllFindings(nodeStatus.getFindingsList().stream()
                         .filter(finding -> finding.getKind() == ServiceFindingKind.SERVICE_FINDING_KIND_REFUSED)

@@ -60,7 +60,9 @@ public final class ServicesCommand {
     @ParentCommand
     MeshCommand mesh;
 
-    @Command(description = "Shows all services (including peer roles), their xDS clients, and any problems.")
+    @Command(
+            description =
+                    "Shows all services (including peer roles), their clients, and any problems. With a name, it lists the clients by principal. DNS clients cannot be seen.")
     @IgnoredOptions("--consistency")
     int status(
             @Parameters(paramLabel = "NAME", arity = "0..1", description = "Show only this service.") @Nullable

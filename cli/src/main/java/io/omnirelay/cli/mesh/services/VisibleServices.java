@@ -55,7 +55,7 @@ final class VisibleServices {
     }
 
     /**
-     * Returns the status of the named service, or of all visible ones. It lacks xDS clients, and the findings that
+     * Returns the status of the named service, or of all visible ones. It lacks the clients, and the findings that
      * involve other services.
      */
     static GetServiceStatusResponse status(Session session, String name) {

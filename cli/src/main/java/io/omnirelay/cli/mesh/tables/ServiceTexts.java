@@ -12,6 +12,7 @@ import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;
 import java.time.Instant;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +56,12 @@ public final class ServiceTexts {
         for (ServiceStatus service : status.getServicesList()) {
             Stream<String> downMessages = service.getDownList().stream().map(ServiceTexts::describeDown);
             printDetails(service.getName(), Stream.concat(messages(service.getFindingsList()), downMessages), streams);
+            if (service.getClientsByPrincipalCount() > 0 && streams.rows() != Streams.Rows.NAMES) {
+                streams.out().println("\nClients, without those that use DNS or poll:");
+                new TreeMap<>(service.getClientsByPrincipalMap())
+                        .forEach((principal, count) ->
+                                streams.out().println("  " + Visible.escapeLine(principal) + ": " + count));
+            }
         }
     }
 

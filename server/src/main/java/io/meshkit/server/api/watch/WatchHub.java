@@ -49,6 +49,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     private final Feed feed;
     private final List<WatchDispatcher> dispatchers = new ArrayList<>();
     private final AtomicInteger watcherCount = new AtomicInteger();
+    private final PeerWatches peerWatches = new PeerWatches();
     private final AtomicLong lastSweepNanos = new AtomicLong(System.nanoTime());
     private volatile boolean snapshotInstalled;
     private volatile boolean closed;
@@ -155,6 +156,10 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
 
     boolean isClosed() {
         return closed;
+    }
+
+    public PeerWatches peerWatches() {
+        return peerWatches;
     }
 
     /** Returns the number of open watches. */

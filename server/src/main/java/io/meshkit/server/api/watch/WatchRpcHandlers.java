@@ -122,6 +122,8 @@ public final class WatchRpcHandlers {
         /** Makes the hub look at this watcher again. It does nothing until the watcher is registered. */
         private Runnable wake = () -> {};
 
+        private Runnable stopCounting = () -> {};
+
         Call(RpcRule rule, ServerCall<Message, EncodedMessage> call) {
             this.rule = rule;
             this.call = call;
@@ -180,6 +182,7 @@ public final class WatchRpcHandlers {
             call.sendHeaders(new Metadata());
             newWatcher.open(resolvedWatch.opened());
             wake = hub.add(newWatcher);
+            stopCounting = hub.peerWatches().add(watchRequest, principal.name());
         }
 
         @Override
@@ -198,6 +201,7 @@ public final class WatchRpcHandlers {
                 watcher.onCancelled();
             }
             wake.run();
+            stopCounting.run();
             if (watcherSlot != null) {
                 watcherSlot.close();
             }

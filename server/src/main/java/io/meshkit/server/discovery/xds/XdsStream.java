@@ -215,7 +215,7 @@ final class XdsStream implements StreamObserver<byte[]> {
                             .forEach(matchedService ->
                                     nackReasons.put(matchedService, type.label() + " " + name + ": " + reason)));
         });
-        return new ServiceClient(clientName, subscribedServices, nackReasons);
+        return new ServiceClient(clientName, authorizer.principal(), subscribedServices, nackReasons);
     }
 
     /** Returns the services that a resource belongs to. ALL_ROUTES is the route configuration of all services. */

@@ -15,7 +15,7 @@ import {splitSection, trial} from './split.js';
 
 const chosen = () => place().parameters.name ?? '';
 
-/** Each node counts its own xDS clients, and knows only their refusals. */
+/** Each node counts its own clients, and knows only their refusals. */
 async function statusOfAllNodes(path) {
   const answers = await fromEachNode(prefix => get(prefix + path, {signal: AbortSignal.timeout(10_000)}));
   const merged = new Map();
@@ -24,6 +24,9 @@ async function statusOfAllNodes(path) {
     if (first) {
       first.summary ??= service.summary;
       first.clients += service.clients;
+      const byPrincipal = new Map(Object.entries(first.clientsByPrincipal ?? {}));
+      Object.entries(service.clientsByPrincipal ?? {}).forEach(([name, clients]) => byPrincipal.set(name, (byPrincipal.get(name) ?? 0) + clients));
+      first.clientsByPrincipal = Object.fromEntries(byPrincipal);
       first.findings.push(...service.findings.filter(finding => finding.kind === 'refused'));
     } else {
       merged.set(service.name, service);
@@ -58,10 +61,14 @@ const listColumns = [
   {title: 'Service', cell: service => html`${service.isUnchecked ? '' : sign(signOf(service))}<a href=${link('services', {name: service.name})}>${service.name}</a>`},
   {title: 'State', cell: service => (service.isUnchecked ? html`<span class="soft">open it to see</span>`
     : html`<span class=${isIdle(service) ? 'bad' : ''}>${service.isMissing ? 'no instances' : describe(service)}</span>`)},
-  {title: 'xDS clients', class: 'wide', isOfStatus: true, cell: service => count(service.clients)},
+  {title: 'Clients', class: 'wide', isOfStatus: true, cell: service => count(service.clients)},
   {title: 'Defined by', class: 'wide', isOfStatus: true, cell: service => (service.hasRecord ? 'record' : 'peer role')},
   {title: 'Findings', cell: ({findings}) => html`<span title=${findings.map(each => each.message).join('\n')}>${findings.map(each => each.message).join('; ')}</span>`},
 ];
+
+const clientsOf = status => html`${count(status.clients)}
+  <span class="soft">connected to ${statuses.value.nodes.join(', ')}. Clients that use DNS or poll cannot be seen.</span>
+  ${Object.entries(status.clientsByPrincipal ?? {}).sort().map(([principal, clients]) => html`<div>${principal}: ${count(clients)}</div>`)}`;
 
 function list({q = '', state = ''}) {
   const all = statuses.look()?.services;
@@ -193,7 +200,7 @@ function detail(parameters, live) {
           ${isLocal ? html`<dt>Locality</dt><dd>Clients prefer their own ${service.locality}</dd>` : ''}
           ${service.shardNamespace ? html`<dt>Shards</dt><dd>Calls that name a shard of ${linkTo('shards', {namespace: service.shardNamespace}, service.shardNamespace)} go to its holder</dd>` : ''}
           <dt>xDS name</dt><dd><code>xds:///${service.name}</code></dd>
-          ${hasStatusOfAll() ? html`<dt>xDS clients</dt><dd>${status ? html`${count(status.clients)} <span class="soft">connected to ${statuses.value.nodes.join(', ')}</span>` : statuses.problem?.message ?? '…'}</dd>` : ''}
+          ${hasStatusOfAll() ? html`<dt>Clients</dt><dd>${status ? clientsOf(status) : statuses.problem?.message ?? '…'}</dd>` : ''}
           ${canAll('/console/dns') ? html`<dt>DNS names</dt><dd>${dnsNames(service)}</dd>` : ''}
         </dl>
         ${findings.length ? html`<h2>Findings</h2><ul class="plain">${findings.map(each => html`<li>${sign('suspect')}${each.message}</li>`)}</ul>` : ''}
