@@ -72,6 +72,7 @@ class ConfigCommandTest extends CommandFixture {
         assertThat(config("put", "a", "-f", latin1.toString()).err()).contains("not valid UTF-8 in line 2");
         assertThat(config("put", "a", "-f", file("a.yml", "a:\n\tb: 1")).err()).contains("a.yml", "line 2");
         assertThat(config("put", "a", "-f", "-").err()).contains("standard input is empty");
+        assertThat(config("put", "a", "-f", file("empty.yml", "\n")).err()).contains("empty.yml is empty");
         assertThat(config("put", "a", "-f", file("big.txt", "x".repeat((512 << 10) + 1)))
                         .err())
                 .contains("512 KiB");

@@ -22,9 +22,10 @@ record LocalFile(String file, @Nullable String format, String text, Streams stre
             throw OptionValues.invalid("--format", requestedFormat, "yaml, json, properties, text or structured");
         }
         String text = ConfigContent.read(file, streams.in(), streams::note);
-        if (text.isEmpty() && file.equals("-")) {
+        if (text.isBlank() && !file.equals("/dev/null")) {
             throw RegistryException.invalid(
-                    "standard input is empty, perhaps because the command before the pipe failed",
+                    (file.equals("-") ? "standard input" : file)
+                            + " is empty, perhaps because the command that should write it failed",
                     "Nothing was changed. To store an empty document, use -f /dev/null.");
         }
         return new LocalFile(file, requestedFormat, text, streams);

@@ -4,11 +4,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
-import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.kernel.KindCatalog;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.rows.EncodedDocuments;
-import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RecordMeta;
 import java.util.List;
@@ -22,13 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The values in which two versions of a record differ, without those that only the registry writes. */
 final class FieldChanges {
-    /** The path of a running release's plan. */
-    static final String PLAN = "release.plan";
-
     /** A deeper value is compared as a whole, because each of its fields would repeat the path. */
     private static final int PATH_CHARS_MAX = 512;
 
-    /** A release takes effect in the other fields, when it is promoted. Only a change of its plan counts. */
+    /** A release takes effect in the other fields, when it is promoted. */
     private static final List<String> RELEASE_FIELDS = List.of("release", "candidate_document", "candidate_text");
 
     private static final String PRESENT = "{}";
@@ -50,11 +45,6 @@ final class FieldChanges {
             if (!kind.outputOnlyFields().contains(field.getName()) && !RELEASE_FIELDS.contains(field.getName())) {
                 changes.compare(field.getJsonName(), valueOf(before, field), valueOf(after, field));
             }
-        }
-        ConfigRelease earlier = parsed.getBefore().getConfig().getRelease();
-        ConfigRelease later = parsed.getAfter().getConfig().getRelease();
-        if (ConfigReleases.isRunning(earlier) && ConfigReleases.isRunning(later)) {
-            changes.compare(PLAN, ConfigReleases.planOf(earlier), ConfigReleases.planOf(later));
         }
         return changes.byPath;
     }

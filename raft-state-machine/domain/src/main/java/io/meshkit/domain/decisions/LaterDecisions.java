@@ -118,9 +118,6 @@ public final class LaterDecisions implements CommandContext.Guard {
         AuditEntry newest = null;
         for (AuditEntry entry : history(context.view(), update, ENTRIES_MAX)) {
             RecordChange past = changeIn(entry, update);
-            if (!isSameRelease(past, update)) {
-                undecided.keySet().removeIf(path -> path.startsWith(FieldChanges.PLAN));
-            }
             if (undecided.isEmpty()
                     || !past.hasBefore()
                     || !past.hasAfter()
@@ -158,13 +155,6 @@ public final class LaterDecisions implements CommandContext.Guard {
                 : undoes(
                         Errors.listSome(reverted) + (reverted.size() == 1 ? " was changed" : " were changed, last"),
                         newest);
-    }
-
-    /** A decision about a plan ends with its release. */
-    private static boolean isSameRelease(RecordChange one, RecordChange other) {
-        return EncodedDocuments.releaseOf(one.getAfter().getConfig())
-                .getCandidate()
-                .equals(EncodedDocuments.releaseOf(other.getAfter().getConfig()).getCandidate());
     }
 
     private static boolean changesContent(SortedMap<String, FieldChanges.Change> changes) {
