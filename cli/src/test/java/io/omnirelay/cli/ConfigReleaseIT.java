@@ -128,6 +128,9 @@ class ConfigReleaseIT {
         assertThatThrownBy(() -> write("put db", secret)).hasMessageContaining("is being released");
         assertThatThrownBy(() -> write("release db", secret)).hasMessageContaining("is being released");
         cli.ok("mesh", "config", "abort", "db");
+        cli.ok("mesh policies put tickets --rpc PutConfig --config db --require-ticket".split(" "));
+        assertThatThrownBy(() -> write("put db --allow-purged", secret)).hasMessageContaining("policy tickets");
+        cli.ok("mesh policies delete tickets --yes".split(" "));
         try (MeshKitClient client = MeshKitClient.open(ClientContext.load(quorum))) {
             TransactRequest transaction = TransactRequest.newBuilder()
                     .addOperations(TransactionOperation.newBuilder()

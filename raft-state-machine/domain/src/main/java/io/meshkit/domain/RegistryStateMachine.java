@@ -158,6 +158,12 @@ public final class RegistryStateMachine {
         return readOnlyApplier(view, nowMs).dryRun(toRequest(command), allowExpensive, _ -> {});
     }
 
+    /** Returns the outcome that the command would have as the next one. Unlike a dry run, this enforces the policies. */
+    public CommandOutcome predict(StoreView view, Command command, long nowMs) {
+        return earlierOutcome(view, command, true)
+                .orElseGet(() -> readOnlyApplier(view, nowMs).simulate(toRequest(command)));
+    }
+
     /** Returns the approval requests as the caller with these rights sees them. */
     public ApprovalReviews reviewApprovals(StoreView view, Grants grants, long nowMs) {
         return new ApprovalReviews(

@@ -163,12 +163,10 @@ public record Mutations(
 
     /**
      * The Raft log has every command that was proposed, so a refusal by the state machine, for whatever reason, would put
-     * the secret back on disk. Such a command is therefore proposed only if its dry run is accepted.
+     * the secret back on disk. Such a command is therefore proposed only if it would be accepted.
      */
     private void requireAcceptance(Rpc rpc, Command command, Principal caller) {
-        CommandOutcome outcome = replica.read(view -> stateMachine
-                .earlierOutcome(view, command, true)
-                .orElseGet(() -> stateMachine.dryRun(view, command, clock.millis())));
+        CommandOutcome outcome = replica.read(view -> stateMachine.predict(view, command, clock.millis()));
         if (outcome.hasRejection()) {
             throw rejection(outcome.getRejection(), rpc, caller);
         }
