@@ -203,6 +203,9 @@ final class VersionScan {
             if (config == null) {
                 summary.setPreviousRevision(Objects.requireNonNull(removedVersions.get(entry.getKey()))
                         .getModRevision());
+                if (!isInEffect) {
+                    summary.setState(ConfigVersionState.CONFIG_VERSION_STATE_UNDONE);
+                }
             } else {
                 // A version that a restore has written has replaced one of those that the restore has undone.
                 boolean followsUndone = config.getMeta().getRestoredFromRevision() > 0

@@ -62,7 +62,7 @@ class ConfigVersionsTest extends ConfigFixture {
                 .isEqualTo(
                         isCompacted
                                 ? List.of("4 CURRENT", "3 REPLACED")
-                                : List.of("4 CURRENT", "3 REPLACED", "0 UNSPECIFIED", "2 UNDONE", "1 REPLACED"));
+                                : List.of("4 CURRENT", "3 REPLACED", "0 UNDONE", "2 UNDONE", "1 REPLACED"));
         assertThat(history().getVersions(0).getPreviousRevision()).isEqualTo(restored);
         assertThat(history().getVersions(1).getReason()).contains("restored from a backup");
         assertThat(registry.mutate(rollback(bad).build()).error().getMessage())
@@ -135,6 +135,18 @@ class ConfigVersionsTest extends ConfigFixture {
         assertThat(states()).containsExactly("4 CURRENT", "2 UNDONE", "3 UNDONE", "2 UNDONE", "1 REPLACED");
         assertThat(history().getVersions(0).getPreviousRevision()).isEqualTo(good);
         assertThat(history().getVersions(1).getPreviousRevision()).isEqualTo(good);
+    }
+
+    @Test
+    void deletionThatRelease7HasUndone_isMarked() {
+        registry.close();
+        registry = new Registry().atLevel(7);
+        ok(put("good"));
+        Backup backup = backup();
+        ok(DeleteConfigRequest.newBuilder().setName("app").build());
+        backup.restore(registry);
+
+        assertThat(states()).containsExactly("0 UNDONE", "1 CURRENT");
     }
 
     @Test
