@@ -197,7 +197,10 @@ class ConfigReleaseTest extends GrantedCredentials {
         assertThat(operator.config().get("planned").getRelease().getPlan().getPercentagesList())
                 .containsExactly(10, 100);
 
-        assertThat(run("apply @planned.yaml").toString()).contains("release.plan.wait was changed by");
+        assertThat(run("apply @planned.yaml").toString())
+                .contains("the plan of the running release was not set by a file");
+        assertThat(run("apply @planned.yaml --set planned").exitCode()).isEqualTo(6);
+        ok("apply @planned.yaml --override decision:config/planned");
         Files.writeString(state.resolve("wider.yaml"), file.formatted(2).replace("[10, 100], wait: 60s", "[50, 100]"));
         assertThat(run("diff @wider.yaml").out()).contains("percentages").doesNotContain("a: 2");
         ok("apply @wider.yaml");
@@ -219,6 +222,22 @@ class ConfigReleaseTest extends GrantedCredentials {
         ok("config promote planned");
         ok("config release planned --follow");
         assertThat(ok("apply @planned.yaml")).contains("1 unchanged");
+    }
+
+    @Test
+    void apply_ofAFileWithoutLabels_changesNothingTheSecondTime() throws Exception {
+        write("put bare", "a: 1");
+        Files.writeString(state.resolve("bare.yaml"), """
+                apiVersion: meshkit.io/v1
+                kind: Mesh
+                config:
+                  - {name: bare, text: {format: yaml, content: "a: 2"}, release: {plan: {percentages: [10]}}}
+                """);
+        ok("apply @bare.yaml");
+
+        assertThat(ok("apply @bare.yaml")).contains("1 unchanged");
+        ok("config promote bare");
+        assertThat(ok("apply @bare.yaml")).contains("1 unchanged");
     }
 
     @Test

@@ -78,7 +78,7 @@ public final class ConfigAdapter extends RecordAdapter {
             if (!hasSameContent(config, hasCandidate(stored) ? ConfigReleases.candidate(stored) : stored)) {
                 return config.build();
             }
-            ConfigDocument.Builder desired = stored.toBuilder().setMeta(config.getMeta());
+            ConfigDocument.Builder desired = ((ConfigDocument) withMeta(stored, meta)).toBuilder();
             if (hasCandidate(stored)) {
                 desired.getReleaseBuilder()
                         .setPlan(ConfigReleases.withTimesOf(
@@ -153,7 +153,8 @@ public final class ConfigAdapter extends RecordAdapter {
 
     @Override
     public boolean isGradual(Message desired) {
-        return isForRelease((ConfigDocument) desired);
+        ConfigDocument config = (ConfigDocument) desired;
+        return isForRelease(config) || hasCandidate(config);
     }
 
     /** Returns a request that writes the document's content, without its labels. */

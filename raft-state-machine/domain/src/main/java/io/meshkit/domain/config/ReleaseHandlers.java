@@ -26,6 +26,7 @@ import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.EndConfigReleaseRequest;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.FileMode;
 import io.meshkit.v1.PromoteConfigRequest;
 import io.meshkit.v1.ReleaseConfigRequest;
 import java.util.List;
@@ -152,7 +153,7 @@ public final class ReleaseHandlers {
         ConfigReleasePlan plan = withDefaults(context, request.getPlan(), record.getRelease());
         ErrorDetail running = checkNotReleasing(record);
         if (running != null) {
-            return withCandidate.build().equals(record) ? replacePlan(record, plan) : Decision.refuse(running);
+            return withCandidate.build().equals(record) ? replacePlan(context, record, plan) : Decision.refuse(running);
         }
         if (withCandidate.getCandidateText().equals(record.getText())
                 && withCandidate.getCandidateDocument().equals(record.getDocument())) {
@@ -168,6 +169,7 @@ public final class ReleaseHandlers {
                 .setRelease(ConfigRelease.newBuilder()
                         .setState(ConfigReleaseState.CONFIG_RELEASE_STATE_RUNNING)
                         .setPlan(plan)
+                        .setPlanIsFromFile(isFromFile(context))
                         .setCurrent(current.getMeta())
                         // The candidate gets the header that a plain write would get.
                         .setCandidate(context.withNewHeader(CONFIG.refOf(record), record, current)
@@ -198,7 +200,8 @@ public final class ReleaseHandlers {
         return ConfigReleases.withTimesOf(defaults.build(), requested);
     }
 
-    private static Decision<ConfigDocument> replacePlan(ConfigDocument record, ConfigReleasePlan plan) {
+    private static Decision<ConfigDocument> replacePlan(
+            CommandContext context, ConfigDocument record, ConfigReleasePlan plan) {
         ConfigRelease release = record.getRelease();
         if (plan.equals(ConfigReleases.planOf(release))) {
             return Decision.put(record);
@@ -209,11 +212,17 @@ public final class ReleaseHandlers {
                 .map(step -> put(
                         record,
                         withPlan(release, plan, ConfigReleases.addedToPlan(release))
+                                .setPlanIsFromFile(isFromFile(context))
                                 .setPercentage(step)
                                 .clearReached()))
                 .orElseGet(() -> Decision.refuse(Errors.precondition(
                         "the release has reached " + release.getPercentage() + " % of the instances, and cannot shrink",
                         "Specify a higher percentage, or run: omnirelay mesh config abort " + record.getName())));
+    }
+
+    private static boolean isFromFile(CommandContext context) {
+        return context.featureLevel() >= FeatureLevel.RELEASE_INSTANCES
+                && context.options().getFileMode() != FileMode.FILE_MODE_UNSPECIFIED;
     }
 
     private static ConfigRelease.Builder withPlan(ConfigRelease release, ConfigReleasePlan plan, List<String> added) {

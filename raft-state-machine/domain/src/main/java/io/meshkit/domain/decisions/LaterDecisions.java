@@ -18,6 +18,7 @@ import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FileMode;
 import io.meshkit.v1.RecordChange;
@@ -67,6 +68,9 @@ public final class LaterDecisions implements CommandContext.Guard {
             if (refusal == null) {
                 refusal = checkNotAborted(context, change);
             }
+            if (refusal == null) {
+                refusal = checkPlanNotDecided(change);
+            }
             if (refusal != null) {
                 return refusal;
             }
@@ -107,6 +111,22 @@ public final class LaterDecisions implements CommandContext.Guard {
                                 + aborted.getVersion() + " was aborted",
                         "Update the file. To undo the decision, set options.undoDecision."))
                 .orElse(null);
+    }
+
+    /** Someone who holds a release at a step must be able to rely on that, whatever a pipeline applies meanwhile. */
+    private static @Nullable ErrorDetail checkPlanNotDecided(RecordChange update) {
+        ConfigRelease before = EncodedDocuments.releaseOf(update.getBefore().getConfig());
+        ConfigRelease after = EncodedDocuments.releaseOf(update.getAfter().getConfig());
+        if (!ConfigReleases.isRunning(before)
+                || before.getPlanIsFromFile()
+                || before.getPlan().equals(after.getPlan())) {
+            return null;
+        }
+        return Errors.ofField(
+                ErrorCode.PRECONDITION_FAILED,
+                OVERRIDE_FIELD,
+                "the file would undo a later decision: the plan of the running release was not set by a file",
+                "Update the file. To undo the decision, set options.undoDecision.");
     }
 
     /** Returns an error if the update gives a field the value that someone has replaced. */

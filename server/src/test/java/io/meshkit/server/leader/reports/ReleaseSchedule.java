@@ -74,11 +74,11 @@ final class ReleaseSchedule {
             if (fleet.nowMs - startMs < FAULTS_MS && random.nextInt(8) == 0) {
                 disturb();
             }
-            int reachedBefore = fleet.release().getReached();
+            ConfigRelease before = fleet.release();
             fleet.tick();
             hasSurvivor |= !fleet.isPartitioned
                     && fleet.withCandidate().stream().anyMatch(instance -> instance.msWithCandidate() > 120_000);
-            checkShare(reachedBefore);
+            checkShare(before);
         }
         return verdict();
     }
@@ -151,15 +151,17 @@ final class ReleaseSchedule {
     }
 
     /** Until the upgrade is finalized, clients select themselves by the threshold, so the share is not exact after scaling. */
-    private void checkShare(int reachedBefore) {
+    private void checkShare(ConfigRelease before) {
         fleet.instances.stream()
                 .filter(SimulatedInstance::isRunning)
                 .forEach(instance -> lastRunningMs.put(instance.name, fleet.nowMs));
         ConfigRelease release = fleet.release();
-        if (release.getThreshold() > 0 || release.getPercentage() == 100 || fleet.hasEnded()) {
+        if (Math.max(before.getThreshold(), release.getThreshold()) > 0
+                || release.getPercentage() == 100
+                || fleet.hasEnded()) {
             return;
         }
-        if (release.getReached() > reachedBefore) {
+        if (release.getReached() > before.getReached()) {
             long running = lastRunningMs.values().stream()
                     .filter(ms -> fleet.nowMs - ms <= MEMORY_MS)
                     .count();
