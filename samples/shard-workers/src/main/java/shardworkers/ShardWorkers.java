@@ -3,7 +3,6 @@ package shardworkers;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListWorkersRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;
@@ -12,13 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -86,9 +82,6 @@ public final class ShardWorkers {
         }
         await(() -> countRegisteredWorkers() == workerCount);
         callInBatches(shardCount, i -> client.shards().upsertAsync(shard(i), NO_OPTIONS));
-        awaitAllShardsHaveWorkers();
-        // A worker that the busy start has delayed gets its share later, and those moves are not the kill's doing.
-        await(this::isEvenlySpread);
         awaitAllShardsHaveWorkers();
 
         Report.Phase killPhase = beginPhase("killed a worker", LEASE_MS + HANDOVER_MS);
@@ -163,13 +156,6 @@ public final class ShardWorkers {
         return client.workers()
                 .list(ListWorkersRequest.newBuilder().setNamespace(NAMESPACE).build())
                 .count();
-    }
-
-    private boolean isEvenlySpread() {
-        Map<String, Long> counts = client.shards()
-                .list(ListShardsRequest.newBuilder().setNamespace(NAMESPACE).build())
-                .collect(Collectors.groupingBy(Shard::getOwnerNodeId, Collectors.counting()));
-        return counts.size() == workerCount && Collections.max(counts.values()) - Collections.min(counts.values()) <= 1;
     }
 
     private void awaitAllShardsHaveWorkers() throws Exception {
