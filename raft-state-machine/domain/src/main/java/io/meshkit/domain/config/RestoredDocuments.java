@@ -1,8 +1,8 @@
 package io.meshkit.domain.config;
 
-import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
@@ -67,7 +67,7 @@ public final class RestoredDocuments {
      */
     public static ConfigDocument toRecord(CommandContext context, ConfigDocument saved) {
         VersionScan history = VersionScan.until(context.view(), saved.getName(), scan -> scan.size() > VERSIONS_READ);
-        ConfigDocument version = ConfigReleases.current(saved);
+        ConfigDocument version = EncodedDocuments.currentVersion(saved);
         boolean isPurged = wasPurged(context.view(), saved);
         if (!isPurged && history.endsWith(saved)) {
             return saved;

@@ -26,7 +26,6 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -244,22 +243,24 @@ public final class Journal {
                 }
                 // If the record was deleted and created again, the last change before each creation counts too.
                 if (revision < createRevision) {
-                    RecordMeta last = headerIn(context, revision, ref).orElse(header);
+                    RecordChange change = changeIn(context, revision, ref);
+                    RegistryRecord record = change.hasAfter() ? change.getAfter() : change.getBefore();
+                    RecordMeta last = context.kinds().kindOf(record).meta(KindCatalog.unwrap(record));
                     highest = Math.max(highest, last.getVersion());
-                    createRevision = last.getCreateRevision();
+                    // A deletion may have removed a restored record, whose number is not the highest.
+                    createRevision = change.hasAfter() ? last.getCreateRevision() : createRevision;
                 }
             }
         }
         return highest;
     }
 
-    private static Optional<RecordMeta> headerIn(CommandContext context, long revision, RecordRef<?> ref) {
+    private static RecordChange changeIn(CommandContext context, long revision, RecordRef<?> ref) {
         return Objects.requireNonNull(get(context.view(), revision)).getChangesList().stream()
                 .filter(change -> change.getKind().equals(ref.kind().name())
                         && change.getName().equals(ref.name()))
-                .map(change -> change.hasAfter() ? change.getAfter() : change.getBefore())
-                .map(record -> context.kinds().kindOf(record).meta(KindCatalog.unwrap(record)))
-                .findFirst();
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Receives the entries of a scan. */

@@ -96,6 +96,8 @@ final class HistoryIsTrue implements Invariant {
             if (change.isRemoval()) {
                 return;
             }
+            // Restoring the same backup again keeps the version that the first restore has written.
+            withdrawn.remove(change.name() + "@" + revision);
         } else if (change.isCreation() && revisions.getLast() != 0) {
             revisions.add(0L);
         }

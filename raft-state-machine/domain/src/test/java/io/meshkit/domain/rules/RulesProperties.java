@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the registry's rules after each step of random runs of all mutations. The system properties {@code rules.runs}
@@ -39,6 +41,13 @@ class RulesProperties {
             series.appliedRpcs().add("RollbackRebalancePlan");
             assertThat(series.appliedRpcs()).containsAll(RpcRule.mutationNames());
         }
+    }
+
+    /** These runs combine several restores, which few others do. */
+    @ParameterizedTest
+    @ValueSource(longs = {9142, 9345, 9355})
+    void everyRule_holdsAfterRepeatedRestores(long seed) {
+        assertThat(Series.run(FeatureLevel.NEWEST, seed, 1).faults()).isEmpty();
     }
 
     @Test
