@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.supervision.Backoff;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.MutationOptions;
@@ -30,6 +31,9 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
     private volatile @Nullable LeadershipHandle heldLeadership;
     private volatile @Nullable LeadershipHandle lastCampaign;
 
+    /** True from {@link #close} until the next attempt. */
+    private volatile boolean isClosed;
+
     FencedLock(LeadershipApi election, Duration ttl) {
         this.election = election;
         this.ttl = ttl;
@@ -46,43 +50,63 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
     }
 
     /**
-     * Acquires the lock. Contenders get it in the order in which they join the registry's queue, which has 64 places. Any
-     * number of threads of one client can wait, and they take at most eight of those places at a time.
+     * Acquires the lock. Contenders get it in the order in which they join the registry's queue, which has 64 places. Further
+     * ones wait for a place, and the threads of one client take at most eight at a time.
      *
      * @param timeout how long to wait for other holders. The calls to the registry have the client's deadline
      * @return false if the registry has confirmed, after the timeout, that another contender holds the lock
      * @throws RegistryException if the registry refuses the request or does not answer
-     * @throws IllegalStateException if this object holds the lock already
+     * @throws IllegalStateException if this object holds the lock already, or another thread closes it meanwhile
      */
     public boolean tryLock(Duration timeout) throws InterruptedException {
         if (isHeld()) {
             throw new IllegalStateException("lock " + election.scope() + " is already held, and is not reentrant");
         }
         close();
+        isClosed = false;
         long start = System.nanoTime();
         long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         try (LockQueues.Wait wait = election.client().lockQueues().join(election.scope())) {
             boolean mayQueue = wait.awaitPlace(timeoutNanos);
-            try {
-                return acquire(mayQueue, start, timeoutNanos);
-            } catch (RegistryException e) {
-                // Without a place in the queue, this is how the registry says that the lock has a holder.
-                if (!mayQueue
-                        && e.code() == ErrorCode.PRECONDITION_FAILED
-                        && e.detail().getMessage().contains(" is already held by ")) {
+            for (int round = 0; ; round++) {
+                try {
+                    return acquire(mayQueue, start, timeoutNanos);
+                } catch (RegistryException e) {
+                    if (!isHeldAndNotQueued(e)) {
+                        throw e;
+                    }
+                }
+                long remainingNanos = timeoutNanos - (System.nanoTime() - start);
+                if (remainingNanos <= 0) {
                     return false;
                 }
-                throw e;
+                TimeUnit.NANOSECONDS.sleep(Math.min(remainingNanos, Backoff.nanos(RetryPolicy.DEFAULT, round)));
             }
+        }
+    }
+
+    /** Returns true if the lock has a holder, and the campaign has not asked to wait or has found the queue full. */
+    private static boolean isHeldAndNotQueued(RegistryException refusal) {
+        String message = refusal.detail().getMessage();
+        return (refusal.code() == ErrorCode.PRECONDITION_FAILED && message.contains(" is already held by "))
+                || (refusal.code() == ErrorCode.LIMIT_EXCEEDED && message.endsWith(" waiting candidates"));
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("lock " + election.scope() + " was closed while a thread waited for it");
         }
     }
 
     private boolean acquire(boolean mayQueue, long start, long timeoutNanos) throws InterruptedException {
         while (true) {
+            requireOpen();
             LeadershipHandle handle = campaign(mayQueue);
             lastCampaign = handle;
             long remainingNanos = timeoutNanos - (System.nanoTime() - start);
             try {
+                // A later close() sees the campaign, and ends it.
+                requireOpen();
                 if (!awaitTurn(handle, remainingNanos)) {
                     return false;
                 }
@@ -186,10 +210,11 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
         return handle;
     }
 
-    /** Releases the lock if it is held. Waits a second at most, and never fails. The lock can be acquired again. */
+    /** Releases the lock, or ends the wait for it. Waits a second at most, and never fails. The lock can be acquired again. */
     @Override
     public void close() {
-        LeadershipHandle handle = heldLeadership;
+        isClosed = true;
+        LeadershipHandle handle = lastCampaign;
         heldLeadership = null;
         if (handle != null) {
             handle.close();

@@ -5,18 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.FencedLock;
+import io.meshkit.client.LeadershipHandle;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -85,6 +88,36 @@ class FencedLockIT {
             assertThat(threads.invokeAll(Collections.nCopies(100, patient)).stream()
                             .map(Future::resultNow))
                     .doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void fullQueue_meansThatTheLockIsHeld(MeshKitClient client) throws Exception {
+        List<LeadershipHandle> others = IntStream.rangeClosed(0, 64)
+                .mapToObj(i -> client.leadership("full").campaign("other-" + i, PATIENCE, _ -> {}))
+                .toList();
+        try (FencedLock lock = client.lock("full")) {
+            assertThat(lock.tryLock(Duration.ofMillis(100))).isFalse();
+
+            FutureTask<FencedLock> waiting = new FutureTask<>(lock::lock);
+            Thread.startVirtualThread(waiting);
+            others.forEach(LeadershipHandle::close);
+            assertThat(waiting.get().isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    void close_endsTheWaitOfAnotherThread(MeshKitClient client) throws Exception {
+        try (FencedLock holder = client.lock("closing").lock()) {
+            FencedLock closed = client.lock("closing");
+            FutureTask<FencedLock> waiting = new FutureTask<>(closed::lock);
+            Thread.startVirtualThread(waiting);
+            Await.until(() -> client.leadership("closing").get().getCandidatesCount() == 1);
+
+            closed.close();
+
+            assertThatThrownBy(waiting::get).hasMessageContaining("was closed while a thread waited");
+            assertThat(holder.isHeld()).isTrue();
         }
     }
 }
