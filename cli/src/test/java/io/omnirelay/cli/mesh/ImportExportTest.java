@@ -356,6 +356,15 @@ class ImportExportTest {
     }
 
     @Test
+    void export_toAJsonFile_isJson() throws Exception {
+        Path exported = directory.resolve("mesh.json");
+
+        cli.ok("mesh", "export", "-o", exported.toString());
+
+        assertThat(Files.readString(exported)).startsWith("{");
+    }
+
+    @Test
     void export_yaml() {
         importing();
         Goldens.check("export.yaml", cli.run("mesh", "export").out());

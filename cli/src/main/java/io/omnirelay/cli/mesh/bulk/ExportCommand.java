@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,7 +67,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "-f", "--file"},
             paramLabel = "FILE",
-            description = "Output file. Default: standard output.")
+            description = "Output file, which is JSON if its name ends in .json. Default: standard output.")
     @Nullable
     Path file;
 
@@ -138,7 +139,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private void write(Session session, List<RecordAdapter> kinds, PrintStream out) {
-        Format format = mesh.global().format();
+        Format format = format();
         if (format != Format.JSON) {
             out.println(MeshFile.FIRST_LINE);
         }
@@ -161,6 +162,15 @@ public final class ExportCommand implements Callable<Integer> {
         if (format != Format.JSON) {
             out.println(MeshFile.LAST_LINE);
         }
+    }
+
+    /** Without a choice of YAML or JSON, the file's extension decides. */
+    private Format format() {
+        Format chosen = mesh.global().format();
+        return chosen == Format.TABLE
+                        && String.valueOf(file).toLowerCase(Locale.ROOT).endsWith(".json")
+                ? Format.JSON
+                : chosen;
     }
 
     /** Returns true if the YAML or indented JSON file has the key at its top level. */
