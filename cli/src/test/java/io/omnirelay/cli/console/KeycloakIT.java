@@ -115,7 +115,7 @@ class KeycloakIT {
     }
 
     @Test
-    void deviceFlow_signsIn() throws Exception {
+    void deviceFlow_signsIn_alsoAfterALogout() throws Exception {
         Running login = site.startLogin("server", "--device");
         browser.visit(login.await("http://\\S+\\n").strip());
         enterPassword("operator");
@@ -123,6 +123,13 @@ class KeycloakIT {
 
         login.awaitSuccess();
         site.cli("server").ok("mesh", "peers", "create", "from-a-device");
+
+        site.cli("server").ok("logout");
+        Running next = site.startLogin("server", "--device");
+        browser.visit(next.await("http://\\S+\\n").strip());
+        enterPassword("operator");
+        click("[name=accept]");
+        next.awaitSuccess();
     }
 
     @Test
