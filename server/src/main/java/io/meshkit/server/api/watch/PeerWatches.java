@@ -1,6 +1,6 @@
 package io.meshkit.server.api.watch;
 
-import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableMultiset;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.Message;
@@ -11,7 +11,7 @@ public final class PeerWatches {
     /** A watch with a role has no label selector here, because it follows that role's service in any case. */
     public record Selection(String principal, String role, String labelSelector) {}
 
-    private final Multiset<Selection> open = ConcurrentHashMultiset.create();
+    private final Multiset<Selection> open = HashMultiset.create();
 
     /** Counts the watch if it is of that kind, and returns what ends that. Run the result only once. */
     Runnable add(Message request, String principal) {
@@ -22,11 +22,17 @@ public final class PeerWatches {
         }
         Selection selection =
                 new Selection(principal, peers.getRole(), peers.getRole().isEmpty() ? peers.getLabelSelector() : "");
-        open.add(selection);
-        return () -> open.remove(selection);
+        synchronized (this) {
+            open.add(selection);
+        }
+        return () -> remove(selection);
     }
 
-    public Multiset<Selection> snapshot() {
+    private synchronized void remove(Selection selection) {
+        open.remove(selection);
+    }
+
+    public synchronized Multiset<Selection> snapshot() {
         return ImmutableMultiset.copyOf(open);
     }
 }
