@@ -2,6 +2,7 @@ package io.meshkit.api;
 
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Service;
+import io.meshkit.v1.WatchPeersRequest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -74,5 +75,14 @@ public final class ServiceRules {
     /** Returns true if the binding (an access grant) allows writes, but only for peers of certain roles. */
     public static boolean limitsPeerRoles(Binding binding) {
         return binding.getPeerRolesCount() > 0 && !READ_ONLY_ROLES.contains(binding.getRole());
+    }
+
+    /** Returns the watch of the service's peers. It names a role if it can, because that needs fewer rights. */
+    public static WatchPeersRequest peerWatch(Service service) {
+        WatchPeersRequest.Builder watch = WatchPeersRequest.newBuilder();
+        return (service.getRole().isEmpty() && !service.getLabelSelector().isBlank()
+                        ? watch.setLabelSelector(service.getLabelSelector())
+                        : watch.setRole(roles(service).getFirst()))
+                .build();
     }
 }

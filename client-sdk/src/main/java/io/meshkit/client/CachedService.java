@@ -3,6 +3,7 @@ package io.meshkit.client;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PeerFitness;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.ServiceRules;
 import io.meshkit.client.internal.discovery.DiscoveryRights;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.CanIRequest;
@@ -204,15 +205,8 @@ final class CachedService {
 
     /** Watches the peers that the service selects. Completes when they are known, or after a short time. */
     private synchronized CompletableFuture<Boolean> watch(Service service, DiscoveryRights permissions) {
-        // Watching a role needs fewer rights than watching a label selector.
-        WatchPeersRequest watchRequest =
-                service.getRole().isEmpty() && !service.getLabelSelector().isBlank()
-                        ? WatchPeersRequest.newBuilder()
-                                .setLabelSelector(service.getLabelSelector())
-                                .build()
-                        : WatchPeersRequest.newBuilder()
-                                .setRole(service.getRole().isEmpty() ? request.getName() : service.getRole())
-                                .build();
+        WatchPeersRequest watchRequest = ServiceRules.peerWatch(
+                service.toBuilder().setName(request.getName()).build());
         if (!permissions.allows("WatchPeers", watchRequest.getRole())) {
             stopWatching();
             return CompletableFuture.completedFuture(false);

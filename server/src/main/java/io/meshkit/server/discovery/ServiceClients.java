@@ -1,8 +1,10 @@
 package io.meshkit.server.discovery;
 
 import com.google.common.collect.Multiset;
+import io.meshkit.api.ServiceRules;
 import io.meshkit.server.api.watch.PeerWatches.Selection;
 import io.meshkit.v1.Service;
+import io.meshkit.v1.WatchPeersRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +37,10 @@ final class ServiceClients {
 
     /** Returns the number of the service's clients by principal. */
     SortedMap<String, Integer> of(Service service) {
-        Map<String, Integer> watches = service.getRole().isEmpty()
-                        && !service.getLabelSelector().isBlank()
-                ? byLabelSelector.getOrDefault(service.getLabelSelector(), Map.of())
-                : byRole.getOrDefault(service.getRole().isEmpty() ? service.getName() : service.getRole(), Map.of());
+        WatchPeersRequest watch = ServiceRules.peerWatch(service);
+        Map<String, Integer> watches = watch.getRole().isEmpty()
+                ? byLabelSelector.getOrDefault(watch.getLabelSelector(), Map.of())
+                : byRole.getOrDefault(watch.getRole(), Map.of());
         SortedMap<String, Integer> clients = new TreeMap<>(watches);
         byService
                 .getOrDefault(service.getName(), Map.of())

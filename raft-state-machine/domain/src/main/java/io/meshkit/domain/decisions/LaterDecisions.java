@@ -80,7 +80,7 @@ public final class LaterDecisions implements CommandContext.Guard {
 
     private static @Nullable ErrorDetail checkNotDeleted(CommandContext context, RecordChange creation) {
         for (AuditEntry entry : history(context.view(), creation, 1)) {
-            RecordChange past = changeIn(entry, creation);
+            RecordChange past = Journal.changeIn(entry, creation.getKind(), creation.getName());
             // Another team's record of the same name is not the one that the file has.
             if (isDecision(entry)
                     && !past.hasAfter()
@@ -137,7 +137,7 @@ public final class LaterDecisions implements CommandContext.Guard {
         SortedSet<String> reverted = new TreeSet<>();
         AuditEntry newest = null;
         for (AuditEntry entry : history(context.view(), update, ENTRIES_MAX)) {
-            RecordChange past = changeIn(entry, update);
+            RecordChange past = Journal.changeIn(entry, update.getKind(), update.getName());
             if (undecided.isEmpty()
                     || !past.hasBefore()
                     || !past.hasAfter()
@@ -205,14 +205,6 @@ public final class LaterDecisions implements CommandContext.Guard {
             }
         }
         return entries;
-    }
-
-    private static RecordChange changeIn(AuditEntry entry, RecordChange record) {
-        return entry.getChangesList().stream()
-                .filter(change -> change.getKind().equals(record.getKind())
-                        && change.getName().equals(record.getName()))
-                .findFirst()
-                .orElseThrow();
     }
 
     private static ErrorDetail undoes(String change, AuditEntry entry) {

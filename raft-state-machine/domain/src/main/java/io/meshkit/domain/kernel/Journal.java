@@ -243,7 +243,10 @@ public final class Journal {
                 }
                 // If the record was deleted and created again, the last change before each creation counts too.
                 if (revision < createRevision) {
-                    RecordChange change = changeIn(context, revision, ref);
+                    RecordChange change = changeIn(
+                            Objects.requireNonNull(get(context.view(), revision)),
+                            ref.kind().name(),
+                            ref.name());
                     RegistryRecord record = change.hasAfter() ? change.getAfter() : change.getBefore();
                     RecordMeta last = context.kinds().kindOf(record).meta(KindCatalog.unwrap(record));
                     highest = Math.max(highest, last.getVersion());
@@ -255,10 +258,11 @@ public final class Journal {
         return highest;
     }
 
-    private static RecordChange changeIn(CommandContext context, long revision, RecordRef<?> ref) {
-        return Objects.requireNonNull(get(context.view(), revision)).getChangesList().stream()
-                .filter(change -> change.getKind().equals(ref.kind().name())
-                        && change.getName().equals(ref.name()))
+    /** Returns the change of a record that the entry is known to have. */
+    public static RecordChange changeIn(AuditEntry entry, String kind, String name) {
+        return entry.getChangesList().stream()
+                .filter(change ->
+                        change.getKind().equals(kind) && change.getName().equals(name))
                 .findFirst()
                 .orElseThrow();
     }
