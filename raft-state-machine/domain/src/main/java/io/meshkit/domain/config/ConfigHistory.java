@@ -156,9 +156,11 @@ public final class ConfigHistory {
                         .map(record -> toRow(EncodedDocuments.candidateVersion(record), release));
         };
         long previous = revision(EncodedDocuments.currentVersion(before));
-        return made.map(row -> previous < revision(row.getConfig())
-                ? row.toBuilder().setPreviousRevision(previous).build()
-                : row);
+        // What a restore of 0.7.0 has replaced is not the predecessor of the version that it has brought back.
+        return made.map(
+                row -> previous < revision(row.getConfig()) && !entry.getVerb().equals("Restore")
+                        ? row.toBuilder().setPreviousRevision(previous).build()
+                        : row);
     }
 
     /**
@@ -196,7 +198,13 @@ public final class ConfigHistory {
                         .map(row -> featureLevel < FeatureLevel.UNIQUE_VERSIONS
                                 ? row.toBuilder().clearPreviousRevision().build()
                                 : row)
-                        .ifPresent(row -> rows.put(revision(row.getConfig()), row));
+                        // A version that a restore of 0.7.0 has brought back keeps its predecessor.
+                        .ifPresent(row -> rows.merge(
+                                revision(row.getConfig()),
+                                row,
+                                (first, again) -> again.toBuilder()
+                                        .setPreviousRevision(first.getPreviousRevision())
+                                        .build()));
             }
         }
         rowsByDocument.forEach((name, rows) -> moveToHistoryTable(

@@ -47,7 +47,8 @@ public final class Rollbacks {
                     CONFIG_VERSION_STATE_PURGED -> "";
             case CONFIG_VERSION_STATE_ABORTED -> "was withdrawn, because its release was aborted";
             case CONFIG_VERSION_STATE_UNDONE -> "was withdrawn, because a restore has undone it";
-            case CONFIG_VERSION_STATE_UNSPECIFIED, UNRECOGNIZED -> "is too far back to tell whether it was withdrawn";
+            case CONFIG_VERSION_STATE_UNSPECIFIED, UNRECOGNIZED ->
+                "may have been withdrawn, which the history no longer tells";
         };
         return problem.isEmpty()
                 ? null

@@ -58,6 +58,10 @@ public record Version(ConfigVersion summary, @Nullable ConfigDocument config) {
                 null);
     }
 
+    Version withPreviousRevision(long revision) {
+        return new Version(summary.toBuilder().setPreviousRevision(revision).build(), config);
+    }
+
     /** Returns the document, unless this is a deletion or its content was purged. */
     Optional<ConfigDocument> content() {
         return Optional.ofNullable(config).filter(EncodedDocuments::hasContent);

@@ -44,6 +44,9 @@ final class VersionScan {
     /** The version that each deletion has removed, by the deletion's position. */
     private final Map<Long, RecordMeta> removedVersions = new TreeMap<>();
 
+    /** The revisions of the versions from 0.7.0 whose predecessor may be any older one. */
+    private final Set<Long> withoutPredecessor = new TreeSet<>();
+
     private long lastChangeRevision;
     private long bytesRead;
     private boolean isComplete = true;
@@ -60,8 +63,10 @@ final class VersionScan {
         if (scan.record != null) {
             scan.addVersionsOf(scan.record);
         }
-        scan.readJournal(isEnough);
-        scan.readHistoryTable(isEnough);
+        Predicate<VersionScan> mayStop =
+                isEnough.and(_ -> scan.withoutPredecessor.isEmpty() || ConfigHistory.isLong(scan));
+        scan.readJournal(mayStop);
+        scan.readHistoryTable(mayStop);
         return scan;
     }
 
@@ -124,17 +129,25 @@ final class VersionScan {
     }
 
     private void add(ConfigVersionRow row) {
-        long revision = row.getConfig().getMeta().getModRevision();
+        RecordMeta meta = row.getConfig().getMeta();
+        long revision = meta.getModRevision();
         lastChangeRevision = Math.max(lastChangeRevision, revision);
+        if (row.getPreviousRevision() == 0
+                && meta.getRestoredFromRevision() == 0
+                && revision != meta.getCreateRevision()) {
+            withoutPredecessor.add(revision);
+        } else {
+            withoutPredecessor.remove(revision);
+        }
         // A restore of 0.7.0 could bring a candidate back, so its release can end more than once. The latest state
-        // counts.
+        // counts, and the first predecessor.
         byPosition.merge(
                 2 * revision,
                 Version.of(row),
                 (newer, older) ->
                         newer.summary().getReleaseState() == ConfigReleaseState.CONFIG_RELEASE_STATE_UNSPECIFIED
                                 ? older
-                                : newer);
+                                : newer.withPreviousRevision(row.getPreviousRevision()));
     }
 
     int size() {
@@ -152,11 +165,12 @@ final class VersionScan {
 
     /** Returns true if the scan has reached the version with this revision, and one that was current before it. */
     boolean hasPassed(long revision) {
-        return byPosition.tailMap(2 * revision, false).values().stream()
-                        .filter(version -> ConfigReleases.wasCurrent(version.summary()))
-                        .limit(2)
-                        .count()
-                == 2;
+        return byPosition.containsKey(2 * revision)
+                && byPosition.tailMap(2 * revision, false).values().stream()
+                                .filter(version -> ConfigReleases.wasCurrent(version.summary()))
+                                .limit(2)
+                                .count()
+                        == 2;
     }
 
     long highestNumber() {
@@ -192,14 +206,18 @@ final class VersionScan {
 
     /** Returns the versions and deletions, newest first, each with its state and its predecessor. */
     List<Version> versions() {
-        Set<Long> inEffect = findVersionsInEffect();
+        Lineage lineage = new Lineage(
+                byPosition,
+                removedVersions,
+                record == null ? null : EncodedDocuments.currentVersion(record).getMeta(),
+                isComplete);
         List<Version> versions = new ArrayList<>();
         long previous = 0;
         long previousInEffect = 0;
         for (Map.Entry<Long, Version> entry : byPosition.descendingMap().entrySet()) {
             ConfigDocument config = entry.getValue().config();
             ConfigVersion.Builder summary = entry.getValue().summary().toBuilder();
-            boolean isInEffect = inEffect.contains(entry.getKey());
+            boolean isInEffect = lineage.mayBeInEffect(entry.getKey());
             if (config == null) {
                 summary.setPreviousRevision(Objects.requireNonNull(removedVersions.get(entry.getKey()))
                         .getModRevision());
@@ -210,10 +228,12 @@ final class VersionScan {
                 // A version that a restore has written has replaced one of those that the restore has undone.
                 boolean followsUndone = config.getMeta().getRestoredFromRevision() > 0
                         || (!isInEffect && ConfigReleases.wasCurrent(summary.build()));
-                long inferred = followsUndone ? previous : previousInEffect;
+                long inferred = followsUndone
+                        ? previous
+                        : isInEffect ? lineage.previousRevision(entry.getKey()) : previousInEffect;
                 boolean isKnown = config.getMeta().getRestoredFromRevision() == 0
                         && byPosition.containsKey(2 * summary.getPreviousRevision());
-                summary.setState(stateOf(summary.build(), isInEffect))
+                summary.setState(stateOf(summary.build(), lineage))
                         .setPreviousRevision(isKnown ? summary.getPreviousRevision() : inferred);
             }
             if (config != null && config.getMeta().getCreateRevision() == summary.getRevision()) {
@@ -228,42 +248,7 @@ final class VersionScan {
         return versions.reversed();
     }
 
-    /** Follows the document back from the present, and returns the positions of what no restore has undone. */
-    private Set<Long> findVersionsInEffect() {
-        Set<Long> positions = new TreeSet<>();
-        RecordMeta current =
-                record == null ? null : EncodedDocuments.currentVersion(record).getMeta();
-        long createRevision = current == null ? 0 : current.getCreateRevision();
-        long revisionMax = current == null ? Long.MAX_VALUE : current.getModRevision();
-        long numberMax = Long.MAX_VALUE;
-        for (Map.Entry<Long, Version> entry : byPosition.entrySet()) {
-            ConfigDocument config = entry.getValue().config();
-            RecordMeta meta =
-                    config == null ? Objects.requireNonNull(removedVersions.get(entry.getKey())) : config.getMeta();
-            if (config == null && entry.getKey() / 2 < revisionMax) {
-                positions.add(entry.getKey());
-                createRevision = meta.getCreateRevision();
-                revisionMax = meta.getModRevision();
-                numberMax = Long.MAX_VALUE;
-            } else if (config != null
-                    && ConfigReleases.wasCurrent(entry.getValue().summary())
-                    && meta.getCreateRevision() == createRevision
-                    && meta.getModRevision() <= revisionMax
-                    // Where 0.7.0 has compacted the journal, its restores have left no mark but the numbers, which
-                    // repeat.
-                    && meta.getVersion() <= numberMax) {
-                positions.add(entry.getKey());
-                numberMax = meta.getVersion() - 1;
-                long previous = meta.getRestoredFromRevision() > 0
-                        ? meta.getRestoredFromRevision()
-                        : entry.getValue().summary().getPreviousRevision();
-                revisionMax = previous > 0 ? previous : meta.getModRevision();
-            }
-        }
-        return positions;
-    }
-
-    private ConfigVersionState stateOf(ConfigVersion version, boolean isInEffect) {
+    private ConfigVersionState stateOf(ConfigVersion version, Lineage lineage) {
         ConfigDocument stored = Objects.requireNonNullElse(record, ConfigDocument.getDefaultInstance());
         ConfigRelease release = EncodedDocuments.releaseOf(stored);
         if (version.getPurged()) {
@@ -280,8 +265,12 @@ final class VersionScan {
         if (version.getReleaseState() == ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED) {
             return ConfigVersionState.CONFIG_VERSION_STATE_ABORTED;
         }
-        return isInEffect
-                ? ConfigVersionState.CONFIG_VERSION_STATE_REPLACED
+        long position = 2 * version.getRevision();
+        if (lineage.isInEffect(position)) {
+            return ConfigVersionState.CONFIG_VERSION_STATE_REPLACED;
+        }
+        return lineage.mayBeInEffect(position)
+                ? ConfigVersionState.CONFIG_VERSION_STATE_UNSPECIFIED
                 : ConfigVersionState.CONFIG_VERSION_STATE_UNDONE;
     }
 }

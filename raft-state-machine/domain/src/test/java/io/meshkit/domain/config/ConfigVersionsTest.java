@@ -248,4 +248,45 @@ class ConfigVersionsTest extends ConfigFixture {
                         .getVersion())
                 .isEqualTo(4);
     }
+
+    @Test
+    void predecessorThatRelease7HasNotKept_isFoundByItsNumber() {
+        registry.close();
+        registry = new Registry().atLevel(7);
+        ok(put("first"));
+        Backup early = backup();
+        long second = ok(put("second"));
+        long third = ok(put("third"));
+        Backup late = backup();
+        early.restore(registry);
+        long undone = ok(put("undone"));
+        late.restore(registry);
+        ok(put("fourth"));
+        compact();
+        registry.atLevel(8);
+
+        assertThat(states()).containsExactly("4 CURRENT", "2 UNDONE", "3 REPLACED", "2 REPLACED", "1 REPLACED");
+        assertThat(history().getVersions(0).getPreviousRevision()).isEqualTo(third);
+        assertThat(history().getVersions(2).getPreviousRevision()).isEqualTo(second);
+        assertThat(registry.mutate(rollback(undone).build()).error().getMessage())
+                .contains("a restore has undone it");
+    }
+
+    @Test
+    void numberThatRelease7HasUsedTwice_isNoCertainPredecessor() {
+        registry.close();
+        registry = new Registry().atLevel(7);
+        ok(put("first"));
+        Backup early = backup();
+        ok(put("second"));
+        early.restore(registry);
+        long again = ok(put("second again"));
+        ok(put("third"));
+        compact();
+        registry.atLevel(8);
+
+        assertThat(states()).containsExactly("3 CURRENT", "2 UNSPECIFIED", "2 UNSPECIFIED", "1 REPLACED");
+        assertThat(registry.mutate(rollback(again).build()).error().getHint()).contains("--allow-withdrawn");
+        ok(rollback(again).setAllowWithdrawn(true).build());
+    }
 }
