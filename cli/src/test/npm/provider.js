@@ -32,6 +32,14 @@ provider.use((context, next) => {
   context.set('content-security-policy', "default-src 'self' 'unsafe-inline'");
   return next();
 });
+// Imitates a provider that ignores requests to ask for the password again, while the cookie "lax" is set.
+provider.use((context, next) => {
+  if (context.path === '/auth' && context.cookies.get('lax', {signed: false})) {
+    const {max_age: _, ...query} = context.query;
+    context.query = {...query, prompt: 'consent'};
+  }
+  return next();
+});
 provider.on('grant.success', context => console.log(`granted ${context.oidc.params.grant_type}`));
 provider.on('grant.revoked', () => console.log('revoked'));
 provider.listen(port, '127.0.0.1', () => console.log('listening'));

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.context;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
@@ -15,10 +16,12 @@ import io.omnirelay.cli.common.ServerOption;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.tables.AccessTexts;
+import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.signin.BrowserFlow;
 import io.omnirelay.cli.signin.DeviceFlow;
+import io.omnirelay.cli.signin.Logouts;
 import io.omnirelay.cli.signin.SignIn;
 import io.omnirelay.cli.signin.SignInClient;
 import io.omnirelay.internal.files.FileErrors;
@@ -26,8 +29,9 @@ import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.tls.PemMaterial;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,6 +85,11 @@ public final class LoginCommand implements Callable<Integer> {
             description = "Local port to which the browser returns. Default: a free one.")
     int port;
 
+    @Option(
+            names = "--same-account",
+            description = "Accept an account that has logged out here without being asked to confirm it.")
+    boolean sameAccount;
+
     public LoginCommand(Streams streams) {
         this.streams = streams;
     }
@@ -129,7 +138,7 @@ public final class LoginCommand implements Callable<Integer> {
     private void store(ClientContext context, SignInTokens tokens, SignInClient client) throws IOException {
         String obsolete = SignIn.create(context, tokens);
         if (!usesDevice()) {
-            SignIn.forgetLogout(context);
+            Logouts.forget(Objects.requireNonNull(context.tokenFile()));
         }
         String problem = obsolete.isEmpty() ? "" : client.revoke(obsolete);
         if (!problem.isEmpty()) {
@@ -178,17 +187,32 @@ public final class LoginCommand implements Callable<Integer> {
     }
 
     private SignInTokens signIn(SignInClient client) throws IOException, InterruptedException {
-        Instant logout = SignIn.lastLogout(NewContext.parentDirectory(streams)).orElse(null);
+        SignInTokens tokens = runFlow(client, Logouts.find(NewContext.parentDirectory(streams)));
+        String account = Visible.escapeLine(tokens.getLoggedOutAccount());
+
+        if (!account.isEmpty()
+                && !sameAccount
+                && !Confirmation.ask("Are you " + account + ", who has logged out here?", streams)) {
+            throw RegistryException.of(
+                    ErrorCode.UNAUTHENTICATED,
+                    "the provider has signed in " + account
+                            + ", who has logged out here, and does not say whether it has asked for a password",
+                    "If you are someone else, sign in again in a private window. If that is your account, add --same-account.");
+        }
+        return tokens;
+    }
+
+    private SignInTokens runFlow(SignInClient client, Optional<Logouts> logouts) throws InterruptedException {
         if (usesDevice()) {
             return DeviceFlow.run(
                     client,
-                    logout,
+                    logouts,
                     (address, code) -> prompt(
                             "On any device, open this address and confirm the code " + Visible.escapeLine(code),
                             address));
         }
         try {
-            return BrowserFlow.run(client, port, logout != null, address -> {
+            return BrowserFlow.run(client, port, logouts, address -> {
                 prompt("Sign in with a browser on this machine", address);
                 if (!noBrowser) {
                     Browsers.open(address, streams);

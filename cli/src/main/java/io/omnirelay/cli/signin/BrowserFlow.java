@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,11 +32,12 @@ public final class BrowserFlow {
      * Returns the tokens.
      *
      * @param port the port to listen on, or 0 for a free one
-     * @param reauthenticates whether the provider must ask for the account even if the browser has a session there
+     * @param logouts after the last of these, the person must have entered their password
      * @param showAddress receives the address that the person must open
      * @throws IOException if the port cannot be used
      */
-    public static SignInTokens run(SignInClient client, int port, boolean reauthenticates, Consumer<String> showAddress)
+    public static SignInTokens run(
+            SignInClient client, int port, Optional<Logouts> logouts, Consumer<String> showAddress)
             throws IOException, InterruptedException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 0);
         // Browsers open connections in advance, which would block a single thread.
@@ -47,7 +49,7 @@ public final class BrowserFlow {
                     StartSignInRequest.newBuilder()
                             .setRedirectUri(
                                     "http://127.0.0.1:" + server.getAddress().getPort() + PATH)
-                            .setReauthenticate(reauthenticates)
+                            .setReauthenticate(logouts.isPresent())
                             .build());
             String state = started.getFlow().getState();
             BlockingQueue<String> redirects = new LinkedBlockingQueue<>();
@@ -60,12 +62,10 @@ public final class BrowserFlow {
                         "the sign-in was not completed within " + WAIT_MINUTES + " minutes",
                         "Try again. If your browser runs on another machine, run: omnirelay login --device");
             }
-            return client.take(
-                    SignInServiceGrpc.getFinishSignInMethod(),
-                    FinishSignInRequest.newBuilder()
-                            .setFlow(started.getFlow())
-                            .setQuery(query)
-                            .build());
+            FinishSignInRequest.Builder finish =
+                    FinishSignInRequest.newBuilder().setFlow(started.getFlow()).setQuery(query);
+            logouts.map(Logouts::asOfNow).ifPresent(finish::setLastLogout);
+            return client.take(SignInServiceGrpc.getFinishSignInMethod(), finish.build());
         } finally {
             server.stop(0);
         }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Signs in with a code that the person enters on another device (RFC 8628). */
 public final class DeviceFlow {
@@ -24,13 +23,13 @@ public final class DeviceFlow {
     /**
      * Returns the tokens.
      *
-     * @param logout the time of the last logout, after which the person must have entered their password; or null
+     * @param logouts after the last of these, the person must have entered their password
      * @param showCode receives the address that the person must open, and the code to enter there
      */
-    public static SignInTokens run(SignInClient client, @Nullable Instant logout, BiConsumer<String, String> showCode)
+    public static SignInTokens run(SignInClient client, Optional<Logouts> logouts, BiConsumer<String, String> showCode)
             throws InterruptedException {
         StartDeviceSignInRequest.Builder start = StartDeviceSignInRequest.newBuilder();
-        timeSince(logout).ifPresent(start::setMaxAge);
+        logouts.ifPresent(all -> start.setMaxAge(all.asOfNow().getAge()));
         StartDeviceSignInResponse started = client.take(SignInServiceGrpc.getStartDeviceSignInMethod(), start.build());
         showCode.accept(SignInClient.requireAddress(started.getUrl()), started.getUserCode());
         FinishDeviceSignInRequest.Builder poll =
@@ -40,7 +39,7 @@ public final class DeviceFlow {
         RegistryException outage = null;
         while (Instant.now().isBefore(end)) {
             Thread.sleep(Duration.ofSeconds(intervalSeconds));
-            timeSince(logout).ifPresent(poll::setMaxAge);
+            logouts.map(Logouts::asOfNow).ifPresent(poll::setLastLogout);
             try {
                 FinishDeviceSignInResponse response =
                         client.take(SignInServiceGrpc.getFinishDeviceSignInMethod(), poll.build());
@@ -63,11 +62,5 @@ public final class DeviceFlow {
                         ErrorCode.UNAUTHENTICATED,
                         "the code has expired",
                         "Get a new one with: omnirelay login --device");
-    }
-
-    private static Optional<com.google.protobuf.Duration> timeSince(@Nullable Instant time) {
-        return Optional.ofNullable(time)
-                .map(then -> RegistryException.millis(
-                        Math.max(0, Duration.between(then, Instant.now()).toMillis())));
     }
 }

@@ -19,11 +19,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 
 /**
  * The tokens that {@code omnirelay login} has stored beside a client.yaml. The ID token is the context's ordinary token
@@ -35,8 +33,6 @@ import java.util.stream.Stream;
 public final class SignIn {
     /** The name of the token file, by which such a context is recognized. */
     public static final String TOKEN_FILE = "id-token";
-
-    private static final String LOGOUT_FILE = "logged-out";
 
     /** After a failed refresh, commands use the old token for this long, so that not each waits for the provider. */
     private static final long RETRY_MS = 30_000;
@@ -108,25 +104,6 @@ public final class SignIn {
             signIn.save(tokens);
         });
         return obsolete.toString();
-    }
-
-    /** Returns the time of the last logout in any subdirectory, if a browser may still have that person's session. */
-    public static Optional<Instant> lastLogout(Path parent) throws IOException {
-        if (!Files.isDirectory(parent)) {
-            return Optional.empty();
-        }
-        try (Stream<Path> directories = Files.list(parent)) {
-            return directories
-                    .map(directory -> directory.resolve(LOGOUT_FILE).toFile().lastModified())
-                    .filter(unixMs -> unixMs > 0)
-                    .max(Long::compare)
-                    .map(Instant::ofEpochMilli);
-        }
-    }
-
-    /** Records that the browser has asked for a password since the last logout. */
-    public static void forgetLogout(ClientContext context) throws IOException {
-        Files.deleteIfExists(Objects.requireNonNull(context.tokenFile()).resolveSibling(LOGOUT_FILE));
     }
 
     /** Returns the context's client builder. If its owner has signed in, the client refreshes the token. */
@@ -210,10 +187,11 @@ public final class SignIn {
     public String remove() {
         StringBuilder refreshToken = new StringBuilder();
         withLock(true, () -> {
-            readIfPresent().ifPresent(state -> refreshToken.append(state.refreshToken()));
+            Optional<State> state = readIfPresent();
+            state.map(State::refreshToken).ifPresent(refreshToken::append);
+            Logouts.add(tokenFile, state.map(State::session));
             Files.deleteIfExists(stateFile);
             Files.deleteIfExists(tokenFile);
-            SecretFiles.write(tokenFile.resolveSibling(LOGOUT_FILE), "");
         });
         return refreshToken.toString();
     }

@@ -243,6 +243,40 @@ class SignInIT {
     }
 
     @Test
+    void accountThatHasLoggedOut_mustBeConfirmed_ifTheProviderAsksForNoPassword_andDoesNotSaySo() throws Exception {
+        Person gus = new Person("gus");
+        gus.login();
+        browser.visit("http://127.0.0.1:" + PROVIDER_PORT + "/jwks");
+        browser.eval("document.cookie = 'lax=1'");
+        gus.cli().ok("logout");
+
+        Running next = site.startLogin(gus.subject(), "--no-browser");
+        browser.visit(next.await("http://\\S+\\n").strip());
+        browser.press("Continue");
+        assertThat(next.process().waitFor()).isNotZero();
+        next.await("gus@example.com, who has logged out here");
+        assertThat(gus.file("id-token")).doesNotExist();
+
+        Running same = site.startLogin(gus.subject(), "--no-browser", "--same-account");
+        browser.visit(same.await("http://\\S+\\n").strip());
+        browser.press("Continue");
+        same.awaitSuccess();
+
+        browser.visit(site.console());
+        browser.press("Sign in with your company account");
+        browser.press("Continue");
+        browser.press("Log out");
+        browser.press("No, stay signed in");
+        browser.visit(site.console());
+        browser.press("Sign in with your company account");
+        browser.press("Continue");
+        browser.awaitText("gus@example.com, who has logged out here");
+        assertThat(browser.eval("'meshkit.token' in sessionStorage")).isEqualTo("false");
+        browser.press("I am gus@example.com");
+        browser.awaitText("Log out");
+    }
+
+    @Test
     void personWithoutABinding_seesWhoTheyAre_andIsShownByNameOnceTheyHaveOne() throws Exception {
         visitAsStranger(site.console());
         browser.press("Sign in with your company account");

@@ -59,15 +59,15 @@ class SignInTest {
                 null,
                 null,
                 Files.createDirectory(directory.resolve("desk")).resolve(SignIn.TOKEN_FILE));
-        SignInTokens tokens = SignInTokens.newBuilder().setToken("t").build();
+        SignInTokens tokens = SignInTokens.newBuilder().setToken("t").setSession("who.which").build();
         var unused = SignIn.create(desk, tokens);
-        assertThat(SignIn.lastLogout(directory)).isEmpty();
+        assertThat(Logouts.find(directory)).isEmpty();
 
         unused = SignIn.of(desk).orElseThrow().remove();
         unused = SignIn.create(desk, tokens);
-        assertThat(SignIn.lastLogout(directory)).isPresent();
+        assertThat(Logouts.find(directory).orElseThrow().sessions()).containsExactly("who.which");
 
-        SignIn.forgetLogout(desk);
-        assertThat(SignIn.lastLogout(directory)).isEmpty();
+        Logouts.forget(desk.tokenFile());
+        assertThat(Logouts.find(directory)).isEmpty();
     }
 }

@@ -7,7 +7,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Asks the user to type a name on the terminal before a destructive change. */
+/** Asks the user on the terminal before a step that could do harm. */
 public final class Confirmation {
     private Confirmation() {}
 
@@ -23,18 +23,26 @@ public final class Confirmation {
                     "the request to " + verb + " " + name + " was not confirmed",
                     "There is no terminal to prompt on: confirm with --yes, or preview with --dry-run.");
         }
-        streams.err().print("Type " + name + " to " + verb + " it: ");
-        streams.flush();
-        String answer;
-        try {
-            answer = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        if (answer == null || !answer.strip().equals(name)) {
+        if (!readAnswer("Type " + name + " to " + verb + " it: ", streams).equals(name)) {
             throw RegistryException.invalid(
                     "the request to " + verb + " " + name + " was not confirmed",
                     "Nothing was changed. To confirm, type " + name + " at the prompt, or add --yes.");
+        }
+    }
+
+    /** Returns true only if there is a terminal, and the user answers yes. */
+    public static boolean ask(String question, Streams streams) {
+        return streams.inTerminal() && readAnswer(question + " [y/N] ", streams).matches("(?i)y|yes");
+    }
+
+    private static String readAnswer(String prompt, Streams streams) {
+        streams.err().print(prompt);
+        streams.flush();
+        try {
+            String answer = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();
+            return answer == null ? "" : answer.strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -87,7 +87,7 @@ final class JwtClaims {
         Credential credential = Credential.newBuilder()
                 .setMethod(Caller.JWT_METHOD)
                 .setId(id(claims))
-                .setDisplayName(displayName(claims))
+                .setDisplayName(displayName(claims, rules))
                 .addAllGroups(groupNames(groups))
                 .setGroupsProblem(groupsProblem(claims, groups))
                 .setExpiresAtMs(saturatedAdd(expiry.getTime(), rules.clockSkewMs()))
@@ -178,7 +178,7 @@ final class JwtClaims {
                 .toList();
     }
 
-    private String displayName(JWTClaimsSet claims) {
+    static String displayName(JWTClaimsSet claims, JwtRules rules) {
         return rules.nameClaims().stream()
                 .filter(name -> !name.equals(EMAIL) || !hasUnverifiedEmail(claims))
                 .map(name -> stringOrEmpty(claims.getClaim(name)).strip())

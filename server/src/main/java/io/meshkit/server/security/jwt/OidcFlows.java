@@ -2,7 +2,6 @@ package io.meshkit.server.security.jwt;
 
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
-import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
@@ -40,7 +39,6 @@ import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCScopeValue;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
 import com.nimbusds.openid.connect.sdk.Prompt;
-import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenClaimsVerifier;
 import io.meshkit.api.ErrorCode;
@@ -62,12 +60,9 @@ import io.meshkit.v1.StartDeviceSignInRequest;
 import io.meshkit.v1.StartDeviceSignInResponse;
 import io.meshkit.v1.StartSignInRequest;
 import io.meshkit.v1.StartSignInResponse;
-import io.omnirelay.internal.secrets.Sha256;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -86,6 +81,7 @@ public final class OidcFlows {
     private final ClientID clientId;
     private final @Nullable Secret secret;
     private final ProviderErrors errors;
+    private final LogoutCheck logouts;
     private final Scope configuredScopes;
     private final boolean promptsForConsent;
     private final boolean endsSessions;
@@ -96,6 +92,7 @@ public final class OidcFlows {
         this.clientId = new ClientID(rules.clientId());
         this.secret = issuer.clientSecret();
         this.errors = new ProviderErrors(rules, secret != null);
+        this.logouts = new LogoutCheck(rules);
         this.configuredScopes = Scope.parse(config.get(AuthenticationSettings.SCOPES));
         this.promptsForConsent = config.get(AuthenticationSettings.CONSENT);
         this.endsSessions = config.get(AuthenticationSettings.END_SESSION);
@@ -164,8 +161,9 @@ public final class OidcFlows {
         }
         TokenRequest.Builder exchange = tokenRequest(
                 provider, new AuthorizationCodeGrant(code, redirectUri, new CodeVerifier(flow.getVerifier())));
-        return tokens(
+        SignInTokens tokens = tokens(
                 requestTokens(provider, exchange, SINGLE_USE_TIMEOUT), new Nonce(flow.getNonce()), scopes(provider));
+        return request.hasLastLogout() ? logouts.check(tokens, request.getLastLogout(), logoutUrl(provider)) : tokens;
     }
 
     StartDeviceSignInResponse startDevice(StartDeviceSignInRequest request)
@@ -229,33 +227,11 @@ public final class OidcFlows {
             return result.build();
         }
         SignInTokens tokens = tokens(response, null, scopes(provider));
-        if (request.hasMaxAge()
-                && secondsSinceAuthentication(tokens) > request.getMaxAge().getSeconds() + 1) {
-            throw RegistryException.of(
-                    ErrorCode.UNAUTHENTICATED,
-                    "the browser has confirmed the code with a session from before the last logout, which may be someone else's",
-                    "Sign in again, and confirm the code in a private window"
-                            + logoutUrl(provider)
-                                    .map(url -> ", or first end that session at " + url)
-                                    .orElse("."));
-        }
-        return result.setTokens(tokens).build();
-    }
-
-    /** Both times are from the provider's clock, in whole seconds. Returns 0 if the ID token does not say. */
-    private static long secondsSinceAuthentication(SignInTokens tokens) throws ParseException {
-        try {
-            JWTClaimsSet claims = JWTParser.parse(tokens.getToken()).getJWTClaimsSet();
-            Date authenticated = claims.getDateClaim(IDTokenClaimsSet.AUTH_TIME_CLAIM_NAME);
-            return authenticated == null
-                    ? 0
-                    : Duration.between(
-                                    authenticated.toInstant(),
-                                    claims.getIssueTime().toInstant())
-                            .toSeconds();
-        } catch (java.text.ParseException e) {
-            throw new ParseException("the ID token's auth_time is not a time", e);
-        }
+        return result.setTokens(
+                        request.hasLastLogout()
+                                ? logouts.check(tokens, request.getLastLogout(), logoutUrl(provider))
+                                : tokens)
+                .build();
     }
 
     SignInTokens refresh(RefreshSignInRequest request) throws IOException, InterruptedException, ParseException {
@@ -370,8 +346,7 @@ public final class OidcFlows {
                     .setLifetime(Times.duration(claims.getExpirationTime().getTime()
                             - claims.getIssueTime().getTime()))
                     .setScope(granted.toString())
-                    .setSession(Sha256.hex(
-                            (claims.getSubject() + " " + claims.getClaim("sid")).getBytes(StandardCharsets.UTF_8)))
+                    .setSession(LogoutCheck.sessionOf(claims))
                     .build();
         } catch (BadJWTException | java.text.ParseException e) {
             throw RegistryException.precondition(

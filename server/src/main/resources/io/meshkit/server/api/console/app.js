@@ -28,6 +28,8 @@ let trouble = null;
 let isTokenMalformed = false;
 let canSignIn = false;
 let signInProblem = null;
+/** A sign-in with the account that has logged out, until the person confirms it. */
+let unconfirmed = null;
 /** A viewer who may not read the health of the quorum notices only that calls fail. */
 let isCutOff = false;
 let live = null;
@@ -161,6 +163,10 @@ const login = () => html`
     <h1>MeshKit</h1>
     ${trouble.asksForToken ? html`
       ${canSignIn ? html`<p><button type="button" class="main" @click=${() => startSignIn().catch(signInFailed)}>Sign in with your company account</button></p>` : ''}
+      ${unconfirmed ? html`
+        <p class="problem" role="alert">The provider has signed in ${unconfirmed.account}, who has logged out here, and does not say whether it has asked for a password.</p>
+        <p>If you are someone else, sign in from a private window.</p>
+        <p><button type="button" @click=${confirmAccount}>I am ${unconfirmed.account}</button></p>` : ''}
       ${signInProblem ? html`<p class="problem" role="alert">${signInProblem.message}</p><p>${signInProblem.hint}</p>` : ''}
       <form @submit=${submit}>
         <label>Bearer token <input type="password" name="token" required ?autofocus=${!canSignIn} autocomplete="off" spellcheck="false"></label>
@@ -175,6 +181,12 @@ const login = () => html`
       <button type="button" @click=${enter}>Try again</button>
       ${hasToken() ? html`<button type="button" @click=${() => leave(logOut)}>Log out</button>` : ''}`}
   </main>`;
+
+function confirmAccount() {
+  unconfirmed.accept();
+  unconfirmed = null;
+  enter();
+}
 
 function signInFailed(problem) {
   signInProblem = problem;
@@ -258,4 +270,4 @@ document.addEventListener('visibilitychange', followLogout);
 addEventListener('scroll', () => isPast() && redraw(), {passive: true});
 // Limited or refused watches do not report every change that a view shows.
 setInterval(() => me && (!canAll('Watch') || live.state === 'refused') && !document.hidden && followRights(), POLL_MS);
-finishSignIn().catch(signInFailed).then(enter);
+finishSignIn().then(result => (unconfirmed = result), signInFailed).then(enter);

@@ -6,14 +6,14 @@ const FLOW = 'meshkit.flow';
 const SESSION = 'meshkit.session';
 const TAB = 'meshkit.tab';
 
-/** Set while this tab's token comes from the provider. */
+/** Identifies the person's session while this tab's token comes from the provider. */
 const SIGNED_IN = 'meshkit.signed-in';
 
 /** Identifies the last logout of any tab. Each tab keeps the value from when it got its token. */
 const LOGOUT = 'meshkit.logout';
 
-/** Set from a logout until the next sign-in, because the provider may still know the browser. */
-const REAUTHENTICATE = 'meshkit.reauthenticate';
+/** The time and the sessions of the logouts since the last sign-in, because the provider may still know the browser. */
+const LOGGED_OUT = 'meshkit.logged-out';
 
 /** After a reload, the previous page may hold the tab's lock for a moment. */
 const LOCK_WAIT_MS = 1000;
@@ -22,6 +22,7 @@ const LOCK_WAIT_MS = 1000;
 const RETRY_MS = 30_000;
 
 const stored = key => JSON.parse(sessionStorage.getItem(key));
+const loggedOut = () => JSON.parse(localStorage.getItem(LOGGED_OUT));
 const store = (key, value) => sessionStorage.setItem(key, JSON.stringify(value));
 
 /** Takes a lock for as long as the page lives. Resolves to false if another page keeps it. */
@@ -46,12 +47,16 @@ export const offersSignIn = () => get('meshkit/sign-in', {isAnonymous: true}).th
 
 /** Leaves the page for the provider's. */
 export async function startSignIn() {
-  const {url, flow} = await step('start', {redirectUri: location.origin + location.pathname, reauthenticate: REAUTHENTICATE in localStorage});
+  const {url, flow} = await step('start', {redirectUri: location.origin + location.pathname, reauthenticate: LOGGED_OUT in localStorage});
   store(FLOW, {flow, view: location.hash});
   location.assign(url);
 }
 
-/** Exchanges the code for tokens, if the provider has just sent the browser back. */
+/**
+ * Exchanges the code for tokens, if the provider has just sent the browser back.
+ *
+ * @returns the name of the account and the function that accepts it, if the person must confirm that it is theirs
+ */
 export async function finishSignIn() {
   await claimed;
   if (hasMissedLogout()) {
@@ -62,12 +67,22 @@ export async function finishSignIn() {
   if (started && new URLSearchParams(query).has('state')) {
     sessionStorage.removeItem(FLOW);
     history.replaceState(null, '', location.pathname + started.view);
-    const tokens = await step('finish', {flow: started.flow, query});
-    signInWith(tokens.token);
-    keep(tokens);
-    store(SIGNED_IN, true);
-    localStorage.removeItem(REAUTHENTICATE);
+    const logout = loggedOut();
+    const lastLogout = logout ? {age: `${Math.max(0, Date.now() - logout.time) / 1000}s`, sessions: logout.sessions} : undefined;
+    const tokens = await step('finish', {flow: started.flow, query, lastLogout});
+    if (tokens.loggedOutAccount) {
+      return {account: tokens.loggedOutAccount, accept: () => accept(tokens)};
+    }
+    accept(tokens);
   }
+  return null;
+}
+
+function accept(tokens) {
+  signInWith(tokens.token);
+  keep(tokens);
+  store(SIGNED_IN, tokens.session);
+  localStorage.removeItem(LOGGED_OUT);
 }
 
 /** Uses the token until any tab logs out. */
@@ -122,7 +137,8 @@ export async function signOut() {
 
 /** Like signOut, but for all tabs, and so that the next sign-in asks for the account. */
 export function logOut() {
-  localStorage.setItem(REAUTHENTICATE, 'true');
+  const sessions = [...loggedOut()?.sessions ?? [], stored(SIGNED_IN)].filter(Boolean);
+  localStorage.setItem(LOGGED_OUT, JSON.stringify({time: Date.now(), sessions}));
   localStorage.setItem(LOGOUT, crypto.getRandomValues(new Uint32Array(2)).join());
   return signOut();
 }

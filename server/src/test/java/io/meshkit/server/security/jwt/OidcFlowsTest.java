@@ -15,6 +15,7 @@ import io.meshkit.v1.BrowserSignIn;
 import io.meshkit.v1.EndSignInRequest;
 import io.meshkit.v1.FinishDeviceSignInRequest;
 import io.meshkit.v1.FinishSignInRequest;
+import io.meshkit.v1.LastLogout;
 import io.meshkit.v1.RefreshSignInRequest;
 import io.meshkit.v1.SignInTokens;
 import io.meshkit.v1.StartDeviceSignInRequest;
@@ -46,6 +47,7 @@ class OidcFlowsTest {
     private final List<String> authorizations = new CopyOnWriteArrayList<>();
     private volatile int tokenStatus = 200;
     private volatile String tokenError = "";
+    private volatile boolean saysWhenItAsked = true;
     private HttpServer provider;
     private String issuer;
     private ServerConfig config;
@@ -88,7 +90,9 @@ class OidcFlowsTest {
                         : "{\"token_type\": \"Bearer\", \"access_token\": \"a\", \"scope\": \"email\", \"id_token\": \""
                                 + keys.token(claims -> claims.issuer(issuer)
                                         .issueTime(new Date())
-                                        .claim("auth_time", Instant.now().getEpochSecond() - 600))
+                                        .claim(
+                                                "auth_time",
+                                                saysWhenItAsked ? Instant.now().getEpochSecond() - 600 : null))
                                 + "\"}";
             default -> "{}";
         };
@@ -131,11 +135,13 @@ class OidcFlowsTest {
                 .setFlow(flows.startDevice(StartDeviceSignInRequest.getDefaultInstance())
                         .getFlow());
 
-        assertThat(flows.finishDevice(poll.setMaxAge(Times.duration(700_000)).build())
+        assertThat(flows.finishDevice(poll.setLastLogout(LastLogout.newBuilder().setAge(Times.duration(700_000)))
+                                .build())
                         .hasTokens())
                 .isTrue();
         assertThatThrownBy(() -> flows.finishDevice(
-                        poll.setMaxAge(Times.duration(500_000)).build()))
+                        poll.setLastLogout(LastLogout.newBuilder().setAge(Times.duration(500_000)))
+                                .build()))
                 .isInstanceOfSatisfying(RegistryException.class, refusal -> {
                     assertThat(refusal.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
                     assertThat(refusal.detail().getHint()).contains("private window", issuer + "/logout");
@@ -195,5 +201,25 @@ class OidcFlowsTest {
     void clientSecret_isNeverPrinted() {
         assertThat(config.values().print()).contains("client-secret").doesNotContain("s3cret");
         assertThat(config.jwtIssuers().toString()).doesNotContain("s3cret");
+    }
+
+    @Test
+    void accountThatHasLoggedOut_mustBeConfirmed_ifTheProviderDoesNotSayWhenItAsked() throws Exception {
+        saysWhenItAsked = false;
+        SignInTokens first = signInAfterLogoutOf("another.session");
+
+        assertThat(first.getLoggedOutAccount()).isEmpty();
+        assertThat(signInAfterLogoutOf(first.getSession()).getLoggedOutAccount())
+                .isNotEmpty();
+        assertThat(signInAfterLogoutOf("").getLoggedOutAccount()).isNotEmpty();
+    }
+
+    private SignInTokens signInAfterLogoutOf(String session) throws Exception {
+        return flows.finishDevice(FinishDeviceSignInRequest.newBuilder()
+                        .setFlow(flows.startDevice(StartDeviceSignInRequest.getDefaultInstance())
+                                .getFlow())
+                        .setLastLogout(LastLogout.newBuilder().addSessions(session))
+                        .build())
+                .getTokens();
     }
 }
