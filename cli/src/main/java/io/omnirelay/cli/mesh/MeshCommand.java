@@ -354,7 +354,7 @@ public final class MeshCommand {
         table.print(List.of(record), streams());
     }
 
-    /** Prints the policy requirements in a mutation's result, and the next steps if it requested an approval. */
+    /** Prints the policy requirements and warnings in a mutation's result, and the next steps if it requested an approval. */
     public static void printRequirements(MutationResult result, Streams streams) {
         String approval = result.getApprovalId();
         if (!approval.isEmpty()) {
@@ -363,6 +363,7 @@ public final class MeshCommand {
                             + System.lineSeparator() + "Then repeat the command with --approval " + approval
                             + " in place of --request-approval, and with a new request id if it has one.");
         }
+        result.getCalls().getWarningsList().forEach(streams::note);
         for (PolicyRequirement requirement : result.getRequirementsList()) {
             streams.out()
                     .println("policy " + requirement.getPolicy() + " requires "

@@ -75,7 +75,8 @@ class ConsoleStatesIT {
         // The service "every" has 58 peers out of service and 20 stopped ones. The other services have 11 and 2.
         browser.awaitText("69 out of service, 22 stopped");
         browser.awaitText("1 without traffic, 5 degraded");
-        browser.awaitText("active-unready is active, not ready");
+        browser.awaitText("draining-unready is draining");
+        assertThat(browser.text()).doesNotContain("not ready");
 
         visit("#mesh?q=every");
         browser.awaitText("quarantined, suspect");

@@ -9,7 +9,11 @@ import io.meshkit.domain.summaries.RecordSummaries;
 import io.meshkit.testing.Slow;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.CanIRequest;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.DiscoveryServiceGrpc;
+import io.meshkit.v1.FailoverMode;
+import io.meshkit.v1.FailoverPolicy;
 import io.meshkit.v1.GetServiceStatusRequest;
 import io.meshkit.v1.ListBindingsRequest;
 import io.meshkit.v1.ListTokensRequest;
@@ -114,11 +118,15 @@ class StateAgreementTest {
         Map<String, StateSummary> workers = summaries("worker");
 
         assertThat(table(0, "mesh", "clusters", "list")).hasSize(8).allSatisfy((id, row) -> {
-            assertThat(shown(clusters.get(id)))
-                    .isEqualTo(row.get(1) + (row.get(4).equals("yes") ? "" : ", not ready"));
+            assertThat(shown(clusters.get(id))).isEqualTo(row.get(1));
             assertThat(clusters.get(id).getNeedsAttention())
-                    .isEqualTo(!List.of("active", "passive").contains(id));
+                    .isEqualTo(!List.of("active", "passive").contains(row.get(1)));
         });
+        Cluster failed = Cluster.newBuilder()
+                .setState(ClusterState.CLUSTER_STATE_PASSIVE)
+                .setFailoverPolicy(FailoverPolicy.newBuilder().setMode(FailoverMode.FAILOVER_MODE_AUTOMATIC))
+                .build();
+        assertThat(shown(RecordSummaries.of(failed))).isEqualTo("passive, not ready");
         assertThat(table(1, "mesh", "workers", "list"))
                 .isNotEmpty()
                 .allSatisfy((id, row) -> assertThat(workers.get(id).getState()).isEqualTo(row.get(2)));

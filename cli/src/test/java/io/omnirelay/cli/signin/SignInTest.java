@@ -59,7 +59,8 @@ class SignInTest {
                 null,
                 null,
                 Files.createDirectory(directory.resolve("desk")).resolve(SignIn.TOKEN_FILE));
-        SignInTokens tokens = SignInTokens.newBuilder().setToken("t").setSession("who.which").build();
+        SignInTokens tokens =
+                SignInTokens.newBuilder().setToken("t").setSession("who.which").build();
         var unused = SignIn.create(desk, tokens);
         assertThat(Logouts.find(directory)).isEmpty();
 

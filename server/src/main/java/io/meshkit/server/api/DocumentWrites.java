@@ -3,6 +3,7 @@ package io.meshkit.server.api;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.rpc.Requests;
+import io.meshkit.v1.AbortConfigReleaseRequest;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.PurgeConfigRequest;
 import io.meshkit.v1.PutConfigRequest;
@@ -18,12 +19,12 @@ final class DocumentWrites {
     }
 
     /**
-     * Returns the request as a quorum understands it whose upgrade is not finalized, so that rollbacks, restores and
+     * Returns the request as a quorum understands it whose upgrade is not finalized, so that rollbacks, aborts, restores and
      * purges keep working meanwhile.
      *
      * @param dryRun returns the document that a request would store, or throws its error
      */
-    static Message beforeFinalization(Message request, Function<PutConfigRequest, ConfigDocument> dryRun) {
+    static Message beforeFinalization(Message request, Function<Message, ConfigDocument> dryRun) {
         return switch (request) {
             case PutConfigRequest put
             when put.getFromRevision() > 0 -> {
@@ -44,6 +45,11 @@ final class DocumentWrites {
                         .setPart(
                                 restore.getPart().toBuilder().clearAllowPurged().clearPurgedContent())
                         .build();
+            case AbortConfigReleaseRequest abort
+            when abort.getRevision() != 0 -> {
+                var unused = dryRun.apply(abort);
+                yield abort.toBuilder().clearRevision().build();
+            }
             case PurgeConfigRequest purge -> purge.toBuilder().clearForce().build();
             default -> request;
         };

@@ -20,7 +20,7 @@ final class MutationResponses {
     /** Returns the response, which may be partly unparsed; see {@link WireForm}. */
     static Message of(Rpc rpc, PreprocessedRequest preprocessed, CommandOutcome outcome) {
         try {
-            if (preprocessed.request() instanceof TransactRequest) {
+            if (preprocessed.request() instanceof TransactRequest && !preprocessed.needsCompletion()) {
                 return transactResponse(outcome);
             }
             if (!preprocessed.needsCompletion()) {
@@ -53,6 +53,12 @@ final class MutationResponses {
         return response.mergeUnknownFields(UnknownFieldSet.newBuilder()
                         .addField(TransactResponse.RECORDS_FIELD_NUMBER, records.build())
                         .build())
+                .build();
+    }
+
+    static Message withResult(Message response, MutationResult result) {
+        return response.toBuilder()
+                .setField(response.getDescriptorForType().findFieldByName("result"), result)
                 .build();
     }
 

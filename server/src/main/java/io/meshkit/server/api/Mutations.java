@@ -31,7 +31,6 @@ import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FileMode;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.SimulateMutationsRequest;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.omnirelay.transport.WireForm;
@@ -89,7 +88,7 @@ public record Mutations(
                     rpcs.preprocessorOf(request.getClass()).preprocess(request, caller);
             Message known = withKnownOptions(preprocessed.request());
             if (replica.featureLevel() < FeatureLevel.UNIQUE_VERSIONS) {
-                known = DocumentWrites.beforeFinalization(known, put -> dryRun(rpc, put, caller, deadline));
+                known = DocumentWrites.beforeFinalization(known, write -> dryRun(rpc, write, caller, deadline));
             }
             Command command = Commands.withPayloadHash(buildCommand(known, caller));
             // The check of a backup is only ever a dry run, so no other member has to understand it.
@@ -172,7 +171,7 @@ public record Mutations(
         }
     }
 
-    private ConfigDocument dryRun(Rpc rpc, PutConfigRequest request, Principal caller, Deadline deadline) {
+    private ConfigDocument dryRun(Rpc rpc, Message request, Principal caller, Deadline deadline) {
         barrier.confirm(deadline);
         Command trial = buildCommand(DocumentWrites.withoutPreconditions(request), caller);
         CommandOutcome outcome = replica.read(view -> stateMachine.dryRun(view, trial, clock.millis()));

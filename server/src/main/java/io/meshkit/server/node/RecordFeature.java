@@ -4,8 +4,8 @@ import io.meshkit.api.RequestIds;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.server.api.ApprovalRpcHandlers;
 import io.meshkit.server.api.Mutations;
+import io.meshkit.server.api.Previews;
 import io.meshkit.server.api.ServiceBinder;
-import io.meshkit.server.api.ServicePreview;
 import io.meshkit.server.api.SimulationRpcHandlers;
 import io.meshkit.server.api.StatusRpcHandlers;
 import io.meshkit.server.api.compat.ControlServices;
@@ -43,7 +43,7 @@ final class RecordFeature {
         new SimulationRpcHandlers(context.reads, mutations).addTo(context.rpcs);
         AccessState access = context.clientState.access();
         new ApprovalRpcHandlers(context.reads, mutations, RegistryState.machine(), access).addTo(context.rpcs);
-        new ServicePreview(context.replica, access).addTo(context.rpcs);
+        new Previews(context.replica, access).addTo(context.rpcs);
         ServiceBinder services = new ServiceBinder(mutations, context.reads, context.rpcs, watches::bind, timeoutMs);
         // The older OmniRelay control API, which translates its calls to the handlers above.
         ControlServices legacyServices = new ControlServices(

@@ -186,12 +186,22 @@ public final class ConfigCommand {
     }
 
     @Command(description = "Ends a release by withdrawing its candidate. Its instances return to the current version.")
-    int abort(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin MutationFlags flags) {
+    int abort(
+            @Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
+            @Option(
+                            names = "--revision",
+                            paramLabel = "REVISION",
+                            description = "Abort the release only if its candidate has this revision.")
+                    long revision,
+            @Mixin MutationFlags flags) {
         try (Session session = mesh.session()) {
             new Documents(mesh, session)
                     .printRelease(session.call(
                             ConfigServiceGrpc.getAbortConfigReleaseMethod(),
-                            AbortConfigReleaseRequest.newBuilder().setName(name).build(),
+                            AbortConfigReleaseRequest.newBuilder()
+                                    .setName(name)
+                                    .setRevision(revision)
+                                    .build(),
                             flags.options()));
         }
         return 0;

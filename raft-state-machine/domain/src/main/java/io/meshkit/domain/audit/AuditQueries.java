@@ -253,7 +253,8 @@ public final class AuditQueries {
 
     private static boolean matches(ListAuditRequest request, String search, AuditEntry entry) {
         return hasOutcome(request.getOutcome(), entry)
-                && (matchesActorAndRpc(request, entry.getActor(), entry.getVerb()) || hasMatchingDenial(request, entry))
+                && (matchesActorAndRpc(request, entry.getActor(), entry.getActorName(), entry.getVerb())
+                        || hasMatchingDenial(request, entry))
                 && Filters.equal(request.getRequestId(), entry.getRequestId())
                 && Filters.equal(request.getChangeTicket(), entry.getChangeTicket())
                 && (request.getKind().isEmpty() || changesRequestedRecord(request, search, entry));
@@ -267,8 +268,17 @@ public final class AuditQueries {
         };
     }
 
-    private static boolean matchesActorAndRpc(ListAuditRequest request, String actor, String verb) {
-        return Filters.equal(request.getActor(), actor) && Filters.equal(request.getVerb(), verb);
+    private static boolean matchesActorAndRpc(ListAuditRequest request, String actor, String displayName, String verb) {
+        return Filters.equal(request.getActor(), actor)
+                && Filters.equal(request.getVerb(), verb)
+                && (request.getActorName().isEmpty() || isKnownAs(request.getActorName(), actor, displayName));
+    }
+
+    private static boolean isKnownAs(String name, String principal, String displayName) {
+        int start = principal.length() - name.length();
+        return name.equalsIgnoreCase(displayName)
+                || (principal.regionMatches(true, start, name, 0, name.length())
+                        && (start == 0 || "/:".indexOf(principal.charAt(start - 1)) >= 0));
     }
 
     /**
@@ -276,7 +286,7 @@ public final class AuditQueries {
      */
     private static boolean hasMatchingDenial(ListAuditRequest request, AuditEntry entry) {
         for (DeniedAttempt attempt : entry.getDeniedList()) {
-            if (matchesActorAndRpc(request, attempt.getActor(), attempt.getVerb())) {
+            if (matchesActorAndRpc(request, attempt.getActor(), "", attempt.getVerb())) {
                 return true;
             }
         }

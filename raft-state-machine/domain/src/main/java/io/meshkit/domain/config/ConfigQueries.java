@@ -16,12 +16,14 @@ import io.meshkit.domain.query.RecordLookup;
 import io.meshkit.domain.query.SortFields;
 import io.meshkit.domain.query.Sorting;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetConfigRequest;
@@ -160,7 +162,11 @@ public final class ConfigQueries {
     public static Predicate<ConfigDocument> parseFilter(ListConfigRequest request, Check check) {
         String search = Filters.parseSearch(request.getSearch(), check);
         LabelSelector selector = LabelSelector.parse("labelSelector", request.getLabelSelector(), check);
+        ConfigReleaseState state = request.getReleaseState();
+        check.knownOrUnset("releaseState", state);
         return config -> Filters.containsIgnoringCase(search, config.getName())
+                && (state == ConfigReleaseState.CONFIG_RELEASE_STATE_UNSPECIFIED
+                        || EncodedDocuments.releaseOf(config).getState() == state)
                 && selector.matches(config.getMeta().getLabelsMap());
     }
 }

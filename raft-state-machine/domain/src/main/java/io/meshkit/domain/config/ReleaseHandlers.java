@@ -63,7 +63,7 @@ public final class ReleaseHandlers {
                         AbortConfigReleaseRequest.getDefaultInstance(),
                         AbortConfigReleaseRequest::getName,
                         (request, check) -> {},
-                        (context, request, record) -> abort(context, record)),
+                        ReleaseHandlers::abortRequested),
                 handler(
                         EndConfigReleaseRequest.getDefaultInstance(),
                         EndConfigReleaseRequest::getName,
@@ -285,15 +285,22 @@ public final class ReleaseHandlers {
             return notRunning(record);
         }
         if (!isRequestedCandidate) {
-            return Decision.refuse(Errors.precondition(
-                    "the candidate of config " + record.getName() + " has the revision "
-                            + release.getCandidate().getModRevision() + ", not " + revision,
-                    "Review it with: omnirelay mesh config diff " + record.getName()));
+            return otherCandidate(record, revision);
         }
         return put(
                 ConfigReleases.candidate(record),
                 ended(context, release, ConfigReleaseState.CONFIG_RELEASE_STATE_PROMOTED)
                         .setCurrent(release.getCandidate()));
+    }
+
+    private static Decision<ConfigDocument> abortRequested(
+            CommandContext context, AbortConfigReleaseRequest request, ConfigDocument record) {
+        long revision = request.getRevision();
+        return revision == 0
+                        || !record.hasRelease()
+                        || revision == record.getRelease().getCandidate().getModRevision()
+                ? abort(context, record)
+                : otherCandidate(record, revision);
     }
 
     private static Decision<ConfigDocument> abort(CommandContext context, ConfigDocument record) {
@@ -314,6 +321,13 @@ public final class ReleaseHandlers {
 
     private static Decision<ConfigDocument> put(ConfigDocument content, ConfigRelease.Builder release) {
         return Decision.put(content.toBuilder().setRelease(release).build());
+    }
+
+    private static Decision<ConfigDocument> otherCandidate(ConfigDocument record, long revision) {
+        return Decision.refuse(Errors.precondition(
+                "the candidate of config " + record.getName() + " has the revision "
+                        + record.getRelease().getCandidate().getModRevision() + ", not " + revision,
+                "Review it with: omnirelay mesh config diff " + record.getName()));
     }
 
     private static Decision<ConfigDocument> notRunning(ConfigDocument record) {

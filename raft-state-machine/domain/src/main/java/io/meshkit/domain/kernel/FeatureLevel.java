@@ -171,6 +171,9 @@ public final class FeatureLevel {
     /** A release lists its instances, has a progress deadline, and records who has ended it. */
     public static final int RELEASE_INSTANCES = 8;
 
+    /** An audit entry tells a rollback, an abort and a failover from the other uses of their RPCs. */
+    public static final int AUDIT_ACTIONS = 8;
+
     /** Records, approvals and releases keep the display names of the people who have changed them. */
     public static final int DISPLAY_NAMES = 8;
 

@@ -79,6 +79,7 @@ public final class Journal {
                 .setActorName(context.caller().credential().getDisplayName())
                 .addAllDenied(context.denials())
                 .addAllPurgedEntries(context.purgedEntries());
+        AuditActions.of(context).ifPresent(tail::setAction);
         if (origin != null) {
             tail.setOrigin(origin);
         }

@@ -95,6 +95,9 @@ public final class ApprovalReviews {
         String search = Filters.parseSearch(request.getSearch(), check);
         requireClean(check);
         ReviewApprovalsResponse.Builder response = ReviewApprovalsResponse.newBuilder();
+        if (request.getWithRejections()) {
+            response.addAllRejections(Rejections.of(view, grants.caller().principal(), nowMs));
+        }
         try (Cursor cursor = Range.ofRecordKind(APPROVAL.tag()).scan(view)) {
             while (cursor.next()) {
                 Approval approval = APPROVAL.read(cursor.value());

@@ -83,6 +83,17 @@ final class PlanSteps {
         return new PlanSteps(view, plan, nowMs, featureLevel).next();
     }
 
+    /** Returns the plan with those pending moves skipped that would be if all started now. */
+    static RebalancePlan forecast(StoreView view, RebalancePlan plan, long nowMs, int featureLevel) {
+        PlanSteps steps = new PlanSteps(view, plan, nowMs, featureLevel);
+        List<RebalanceMove> moves = new ArrayList<>();
+        for (RebalanceMove move : plan.getMovesList()) {
+            RebalanceMove started = move.getState() == RebalanceMove.State.PENDING ? steps.startMove(move) : move;
+            moves.add(started.getState() == RebalanceMove.State.SKIPPED ? started : move);
+        }
+        return plan.toBuilder().clearMoves().addAllMoves(moves).build();
+    }
+
     private Steps next() {
         List<RebalanceMove> moves = new ArrayList<>(plan.getMovesList());
         moves.replaceAll(move -> move.getState() == RebalanceMove.State.MOVING ? checkProgress(move) : move);

@@ -25,7 +25,7 @@ public record ClusterOrder(SortedMap<String, Position> positions) {
      *
      * @param failoverRank its best position among the failover targets of the active clusters
      */
-    public record Position(ClusterState state, int priority, int failoverRank) {}
+    public record Position(ClusterState state, int priority, int failoverRank, boolean hasBeenActive) {}
 
     /** Returns true if a change of these clusters can change the order. Any cluster may rank the passive ones. */
     public boolean dependsOn(Set<String> clusterIds) {

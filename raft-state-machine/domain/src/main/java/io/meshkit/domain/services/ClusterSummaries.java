@@ -28,6 +28,7 @@ public final class ClusterSummaries {
         final ClusterState state;
         final int priority;
         final boolean isRestricted;
+        final boolean hasBeenActive;
         /** The ids of the failover targets could take twenty times as much memory. */
         final long[] targetHashes;
 
@@ -35,6 +36,7 @@ public final class ClusterSummaries {
             state = cluster.getState();
             priority = cluster.getPriority();
             isRestricted = ClusterKind.isRestricted(cluster);
+            hasBeenActive = cluster.getFailoverEpoch() > 0;
             targetHashes = cluster.getFailoverPolicy().getTargetsList().stream()
                     .mapToLong(ClusterSummaries::hash)
                     .toArray();
@@ -72,7 +74,7 @@ public final class ClusterSummaries {
                 boolean isGlobal = activeIds.isEmpty() && summary.isRestricted;
                 rank = (isGlobal ? globalRanks(view) : localRanks).getOrDefault(hash(id), rank);
             }
-            positions.put(id, new ClusterOrder.Position(summary.state, summary.priority, rank));
+            positions.put(id, new ClusterOrder.Position(summary.state, summary.priority, rank, summary.hasBeenActive));
         });
         return new ClusterOrder(positions);
     }

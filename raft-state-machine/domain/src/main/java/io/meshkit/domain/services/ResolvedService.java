@@ -194,6 +194,13 @@ public final class ResolvedService {
         return service.hasMeta();
     }
 
+    /** Returns true for a role whose peers have no address to call, such as shard workers. It is not meant to get calls. */
+    public boolean isBackground() {
+        return !hasRecord()
+                && !instances.isEmpty()
+                && instances.stream().allMatch(instance -> instance.address() == null);
+    }
+
     /** Returns all of the service's peers, including those that are left out. */
     public List<ServiceInstance> instances() {
         return instances;

@@ -57,10 +57,12 @@ public final class ServiceFindings {
         }
         if (resolution.instances().isEmpty()) {
             findings.reportNoPeers();
-        } else if (resolution.stoppedCount() < resolution.instances().size()) {
+        } else if (resolution.stoppedCount() < resolution.instances().size() && !resolution.isBackground()) {
             findings.checkEndpoints();
             findings.checkSubsets();
             findings.checkShards();
+            describePassiveCalls(resolution)
+                    .forEach(message -> findings.add(ServiceFindingKind.SERVICE_FINDING_KIND_PASSIVE_CLUSTER, message));
         }
         return findings.collectedFindings;
     }
@@ -94,6 +96,31 @@ public final class ServiceFindings {
                         SERVICE_FINDING_KIND_OVERLAP,
                         "shares endpoints with " + abbreviate(overlappingNames) + "; compare their selectors")));
         return findings;
+    }
+
+    /** A service that has only ever run in passive clusters is meant to, because new clusters are passive. */
+    static List<String> describePassiveCalls(ResolvedService resolution) {
+        ClusterOrder clusters = resolution.clusters();
+        List<String> ids = resolution.instances().stream()
+                .filter(instance -> !instance.stopped())
+                .map(ServiceInstance::clusterId)
+                .distinct()
+                .toList();
+        if (ids.stream().noneMatch(clusters::isPassive)
+                || ids.stream()
+                        .allMatch(id ->
+                                clusters.isPassive(id) && !clusters.cluster(id).hasBeenActive())) {
+            return List.of();
+        }
+        ServiceShares shares = new ServiceShares(resolution, Location.UNKNOWN);
+        return shares.bySubset(shares).stream()
+                .filter(traffic -> traffic.getShare() > 0 && traffic.getPassiveClusterIdsCount() > 0)
+                .map(traffic ->
+                        Math.max(1, Math.round(100 * traffic.getShare())) + " % of the calls go to the passive cluster "
+                                + abbreviate(traffic.getPassiveClusterIdsList()) + ", because "
+                                + (traffic.getName().isEmpty() ? "the service" : "the subset " + traffic.getName())
+                                + " has no healthy instance in an active one")
+                .toList();
     }
 
     public static ServiceFinding createFinding(ServiceFindingKind kind, String message) {

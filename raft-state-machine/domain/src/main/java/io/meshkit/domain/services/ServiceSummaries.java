@@ -20,6 +20,12 @@ public final class ServiceSummaries {
         if (expected == 0 && stopped > 0) {
             return StateSummary.newBuilder().setState("stopped").build();
         }
+        if (resolution.isBackground()) {
+            return StateSummary.newBuilder()
+                    .setState("background")
+                    .setDetail("no peer has an endpoint")
+                    .build();
+        }
         long healthy =
                 resolution.serving().stream().filter(ServiceInstance::healthy).count();
         boolean unavailable = resolution.orWithSuspects().servingByDefault().isEmpty();

@@ -10,6 +10,8 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.FailoverMode;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
@@ -70,11 +72,15 @@ public final class RecordSummaries {
     public static StateSummary of(Cluster cluster) {
         boolean outOfService =
                 !ClusterOrder.unavailableReason(cluster.getState()).isEmpty();
+        // Only automatic failovers look at readiness, and they leave the cluster that has failed in this state.
+        boolean awaitsRepair = !cluster.getReady()
+                && cluster.getState() == ClusterState.CLUSTER_STATE_PASSIVE
+                && cluster.getFailoverPolicy().getMode() == FailoverMode.FAILOVER_MODE_AUTOMATIC;
         return StateSummary.newBuilder()
                 .setState(name(cluster.getState()))
-                .setDetail(cluster.getReady() ? "" : "not ready")
+                .setDetail(awaitsRepair ? "not ready" : "")
                 .setOutOfService(outOfService)
-                .setNeedsAttention(outOfService || !cluster.getReady())
+                .setNeedsAttention(outOfService || awaitsRepair)
                 .build();
     }
 

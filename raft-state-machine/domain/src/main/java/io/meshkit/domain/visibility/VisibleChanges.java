@@ -3,6 +3,7 @@ package io.meshkit.domain.visibility;
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.Visibility;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.v1.AuditAction;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
@@ -45,6 +46,10 @@ public final class VisibleChanges {
                 .setReason(entry.getReason())
                 .setChangeTicket(entry.getChangeTicket())
                 .setRequestId(entry.getRequestId());
+        // A failover would tell of a cluster that the caller may not read.
+        if (entry.hasAction() && entry.getAction() != AuditAction.AUDIT_ACTION_FAILOVER) {
+            visible.setAction(entry.getAction());
+        }
         entry.getChangesList().stream()
                 .map(change -> of(visibility, change))
                 .filter(change -> change.hasBefore() || change.hasAfter())

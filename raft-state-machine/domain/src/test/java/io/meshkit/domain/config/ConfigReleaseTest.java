@@ -14,6 +14,7 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GrantAccessRequest;
@@ -200,5 +201,20 @@ class ConfigReleaseTest extends ConfigFixture {
         assertThat(registry.mutate(team, ConfigPurgeTest.purge().setAll(true).build())
                         .code())
                 .isEqualTo(ErrorCode.FORBIDDEN);
+    }
+
+    @Test
+    void abort_ofAnEarlierRelease_leavesTheRunningOneAlone() {
+        ok(put("current"));
+        long first = ok(release("first", 5));
+        ok(abort());
+        long second = ok(release("second", 5));
+
+        assertThat(registry.mutate(abort().toBuilder().setRevision(first).build())
+                        .error()
+                        .getMessage())
+                .contains("has the revision " + second);
+        ok(abort().toBuilder().setRevision(second).build());
+        assertThat(record().getRelease().getState()).isEqualTo(ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED);
     }
 }

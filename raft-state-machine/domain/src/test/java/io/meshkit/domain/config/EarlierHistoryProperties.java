@@ -1,6 +1,5 @@
 package io.meshkit.domain.config;
 
-import io.meshkit.v1.ConfigVersionState;
 import static io.meshkit.v1.ConfigVersionState.CONFIG_VERSION_STATE_CURRENT;
 import static io.meshkit.v1.ConfigVersionState.CONFIG_VERSION_STATE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +8,7 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.Backup;
 import io.meshkit.domain.Registry;
 import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ConfigVersionState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -101,10 +101,12 @@ class EarlierHistoryProperties extends ConfigFixture {
         Version previous = ConfigHistory.findByRevision(registry.store, "app", current.getPreviousRevision());
         if (previous != null && Rollbacks.checkNotWithdrawn("app", previous.summary()) == null) {
             Version real = ConfigHistory.findByRevision(registry.store, "app", predecessors.get(current.getRevision()));
- // A restore could bring back the release of a version that had been promoted, which someone has then aborted.
- if (real.summary().getState() != ConfigVersionState.CONFIG_VERSION_STATE_ABORTED) {
- assertThat(current.getPreviousRevision()).isEqualTo(real.summary().getRevision());
- }
+            // A restore could bring back the release of a version that had been promoted, which someone has then
+            // aborted.
+            if (real.summary().getState() != ConfigVersionState.CONFIG_VERSION_STATE_ABORTED) {
+                assertThat(current.getPreviousRevision())
+                        .isEqualTo(real.summary().getRevision());
+            }
         } else {
             assertThat(mayBeUnknown || inEffect.size() == 1).isTrue();
         }
