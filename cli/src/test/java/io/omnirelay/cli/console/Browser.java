@@ -156,8 +156,10 @@ final class Browser implements AutoCloseable {
         int id = ids.incrementAndGet();
         CompletableFuture<Struct> answer = new CompletableFuture<>();
         calls.put(id, answer);
-        socket.sendText("{\"id\":" + id + ",\"method\":\"" + method + "\",\"params\":" + parameters + "}", true)
-                .join();
+        synchronized (socket) {
+            socket.sendText("{\"id\":" + id + ",\"method\":\"" + method + "\",\"params\":" + parameters + "}", true)
+                    .join();
+        }
         return answer.orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS).join();
     }
 
@@ -250,7 +252,11 @@ final class Browser implements AutoCloseable {
 
     void key(String key) {
         for (String type : List.of("keyDown", "keyUp")) {
-            call("Input.dispatchKeyEvent", "{\"type\":\"" + type + "\",\"key\":" + quote(key) + "}");
+            // The browser moves the focus only for a key with a code.
+            call(
+                    "Input.dispatchKeyEvent",
+                    "{\"type\":\"%s\",\"key\":%s,\"windowsVirtualKeyCode\":%d}"
+                            .formatted(type, quote(key), key.equals("Tab") ? 9 : 0));
         }
     }
 
@@ -320,6 +326,10 @@ final class Browser implements AutoCloseable {
                 calls.remove((int) parsed.getFieldsOrThrow("id").getNumberValue())
                         .complete(parsed.getFieldsOrDefault("result", Value.getDefaultInstance())
                                 .getStructValue());
+            } else if (whole.contains("Page.javascriptDialogOpening")) {
+                // An unanswered question about unsaved text would block all later tests.
+                complaints.add(whole);
+                Thread.startVirtualThread(() -> call("Page.handleJavaScriptDialog", "{\"accept\":true}"));
             } else if (whole.contains("Runtime.exceptionThrown")
                     // A connection that ends is no fault of the page.
                     || whole.contains("Log.entryAdded")

@@ -139,7 +139,7 @@ class ConsoleIT {
     void action_isRehearsedThenMade() throws Exception {
         visit(admin, "#mesh?peer=peer-0006");
         browser.press("Cordon");
-        browser.awaitText("adminState");
+        browser.awaitText("peer-0006 stops getting calls");
         assertThat(admin.send("GET", "/meshkit/peers/peer-0006", "").body()).contains("\"adminState\":\"active\"");
 
         browser.type("reason", "it's hot — 90 °C");

@@ -203,7 +203,7 @@ class ConsoleTasksIT {
         String theirs = SETTINGS.replace("8080", "9090");
         store("shared", theirs);
         browser.type("reason", "retry more");
-        browser.awaitText("Someone else saved this document first");
+        browser.awaitText("Someone else changed this document first");
         browser.press("Cancel");
 
         browser.awaitText("saved version 2 while you were editing");

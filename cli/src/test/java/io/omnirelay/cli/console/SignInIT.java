@@ -277,6 +277,24 @@ class SignInIT {
     }
 
     @Test
+    void unsavedText_outlastsATokenThatExpiresWhileTheProviderIsDown() throws Exception {
+        admin.ok("mesh", "config", "patch", "notes", "--patch", "{\"a\": 1}");
+        visitAsStranger(site.console() + "#config?name=notes");
+        browser.press("Sign in with your company account");
+        new Person("brief-hana").enterPassword();
+        new Viewer(browser, "").edit("unsaved-text");
+
+        browser.run("""
+                window.realFetch = fetch;
+                window.fetch = (url, request) => (url.href.endsWith('/refresh') ? Promise.resolve(new Response('{}', {status: 503})) : realFetch(url, request))""");
+        browser.awaitText("Your unsaved text is kept");
+        browser.press("Sign in with your company account");
+        browser.press("Continue");
+        browser.awaitText("unsaved-text");
+        browser.press("Discard my changes");
+    }
+
+    @Test
     void personWithoutABinding_seesWhoTheyAre_andIsShownByNameOnceTheyHaveOne() throws Exception {
         visitAsStranger(site.console());
         browser.press("Sign in with your company account");

@@ -22,7 +22,14 @@ const canI = question => post('meshkit/access/can-i', {withKnownGroups: !questio
 
 /** The submitted form. It is asked again while it is shown, because rights change. */
 let asked = '';
-const answer = new Answer(() => asked, undefined, fields => canI(JSON.parse(fields)));
+const answer = new Answer(() => asked, undefined, fields => check(JSON.parse(fields)));
+
+/** An auditor reads the history with another call, which leaves out the contents of the records. */
+async function check(question) {
+  const found = await canI(question);
+  const heads = question.verb === 'ListAudit' && !found.allowed && await canI({...question, verb: 'ListAuditHeads'});
+  return heads?.allowed ? {...heads, limit: 'without the contents of records, '} : found;
+}
 
 function setAsked(value) {
   asked = value;
@@ -36,10 +43,10 @@ function ask(event) {
   setAsked(JSON.stringify(Object.fromEntries(fields)));
 }
 
-const verdict = ({problem, allowed, reason, bindings: by, requirements, scope}) => (problem
+const verdict = ({problem, allowed, reason, bindings: by, requirements, scope, limit = ''}) => (problem
   ? html`<p class="problem">${problem.message}</p>`
   : html`
-    <p><b class=${allowed ? 'good' : 'bad'}>${allowed ? 'Yes' : 'No'}</b>, ${allowed ? `by ${by.join(', ')}` : inWords(reason)} <span class="soft">(needs ${scope})</span></p>
+    <p><b class=${allowed ? 'good' : 'bad'}>${allowed ? 'Yes' : 'No'}</b>, ${allowed ? `${limit}by ${by.join(', ')}` : inWords(reason)} <span class="soft">(needs ${scope})</span></p>
     ${requirements.map(each => html`<p>The policy ${each.policy} requires ${each.detail}.</p>`)}`);
 
 const question = me => html`
@@ -105,6 +112,9 @@ const revocation = (kind, verb, record, effect) => button({
   label: record.blocked ? 'Unblock' : 'Revoke',
   title: record.blocked ? `Unblock ${who(record.principal)}` : `Revoke ${effect}`,
   method: 'DELETE',
+  subject: record.id,
+  // A token's record changes whenever it is used, and its id is never used again.
+  before: kind === 'bindings' ? record : undefined,
   path: `meshkit/access/${kind}/${encodeURIComponent(record.id)}`,
   load: () => canI({verb: 'WhoAmI', ...(record.group ? {principal: `a member of ${record.group}`, groups: [record.group]} : {principal: record.principal})}),
   preview: (tried, {rights}) => (record.blocked ? html`<p>Its credentials are accepted again, with the rights of their groups.</p>` : remains(record, rights)),

@@ -74,6 +74,8 @@ export class Answer {
     } catch (problem) {
       if (turn === this.turn) {
         this.problem = problem;
+        // Only an outage leaves the last answer standing. After a refusal, it is untrue or not allowed.
+        this.value = problem.status >= 400 && problem.status < 500 && problem.status !== 429 ? null : this.value;
       }
     }
     this.pending--;

@@ -1,12 +1,14 @@
 // The frame around the views: navigation, the state of the connection, and the login.
 
 import {html, render} from './lit-html.js';
-import {afterDrawing, dialog} from './action.js';
+import {afterDrawing, dialog, refreshDialog} from './action.js';
 import {Answer} from './answer.js';
 import {forgetRights, get, hasToken, isToken} from './api.js';
+import {forgetStoredDrafts, hasUnsavedText, restoreDrafts, storeDrafts, tellOtherTabs} from './drafts.js';
 import {count, who} from './format.js';
 import {followHealth, health, healthBanner, healthLabel, isDown, stopHealth} from './health.js';
 import {Live} from './live.js';
+import {askBeforeLogout, logoutDialog} from './logout.js';
 import {menu, menuButton, VIEWS} from './navigation.js';
 import {NO_RIGHTS} from './norights.js';
 import {accessEnded, heading, noAccess, otherRelease} from './parts.js';
@@ -19,11 +21,12 @@ import {useClusters} from './signs.js';
 
 const POLL_MS = 3000;
 
+/** Whose data and address this tab has held. It outlasts a credential that has expired. */
+const PRINCIPAL = 'meshkit.principal';
+
 const regions = new Answer('meshkit/replication/regions');
 
 let me = null;
-/** Whose data this page has held. It outlasts a credential that has expired. */
-let principal = null;
 let trouble = null;
 let isTokenMalformed = false;
 let canSignIn = false;
@@ -35,6 +38,7 @@ let isCutOff = false;
 let live = null;
 let open = null;
 let openPage = '';
+let openPanel = '';
 
 const root = document.createElement('div');
 root.className = 'frame';
@@ -47,10 +51,16 @@ function closeView() {
 }
 
 /** Drops everything that the page holds, so that the next person sees nothing of it. */
-function forgetAll(nextAddress = '') {
+function forgetAll() {
   state.isLeaving = true;
   me = null;
   root.remove();
+  sessionStorage.removeItem(PRINCIPAL);
+  forgetStoredDrafts();
+  history.replaceState(null, '', location.pathname);
+}
+
+function goTo(nextAddress) {
   if (nextAddress) {
     location.replace(nextAddress);
   } else {
@@ -61,11 +71,13 @@ function forgetAll(nextAddress = '') {
 async function enter() {
   try {
     me = await get('meshkit/access/whoami');
-    if (principal !== null && principal !== me.principal) {
+    if ((sessionStorage.getItem(PRINCIPAL) ?? me.principal) !== me.principal) {
       forgetAll();
+      goTo('');
       return;
     }
-    principal = me.principal;
+    sessionStorage.setItem(PRINCIPAL, me.principal);
+    restoreDrafts();
     trouble = null;
     isCutOff = false;
     useRights(me);
@@ -74,26 +86,29 @@ async function enter() {
     closeView();
     Object.values(VIEWS).forEach(view => view.reset?.());
     live?.stop();
-    live = new Live(['peer', 'cluster', 'rebalance_plan', 'replication', 'approval'], moved).start();
+    live = new Live(['peer', 'cluster', 'rebalance_plan', 'replication', 'approval', 'config_purge'], moved).start();
     useClusters(live);
     followHealth(moved);
   } catch (problem) {
     stopHealth();
+    live?.stop();
     closeView();
     me = null;
-    canSignIn = problem.asksForToken && await offersSignIn();
     trouble = problem;
+    redraw();
+    canSignIn = problem.asksForToken && await offersSignIn();
   }
   redraw();
 }
 
-/** Builds the views anew if the viewer's rights have changed. Unsaved text stays. */
+/** Builds the views anew if the viewer's credential or rights have changed, which no watch reports. Unsaved text stays. */
 async function followRights() {
   const now = await get('meshkit/access/whoami', {signal: AbortSignal.timeout(2 * POLL_MS)}).catch(problem => ({...me, problem}));
-  isCutOff = now.problem?.status === 0 || now.problem?.status === 503;
-  if (me && JSON.stringify(now.rights) !== JSON.stringify(me.rights)) {
+  if (me && (now.problem?.status === 401 || now.principal !== me.principal || JSON.stringify(now.rights) !== JSON.stringify(me.rights))) {
     await enter();
-  } else if (me) {
+  } else if (me && (!canAll('Watch') || live.state === 'refused')) {
+    // Limited or refused watches do not report every change that a view shows.
+    isCutOff = now.problem?.status === 0 || now.problem?.status === 503;
     moved();
   }
 }
@@ -106,6 +121,7 @@ function moved() {
     return;
   }
   open?.answers.forEach(answer => answer.moved());
+  refreshDialog();
   if (regions.value?.region !== '' || live.get('replication', 'mesh')) {
     regions.moved();
   }
@@ -144,7 +160,7 @@ const frame = (view, content) => html`
       ${connection()}
       ${live.revision ? html`<span class="revision" title="The number of the registry's latest change">Revision ${count(live.revision)}</span>` : ''}
       <span class="me" title=${me.principal}>${me.displayName ?? who(me.principal)}</span>
-      ${hasToken() ? html`<button type="button" @click=${() => leave(logOut)}>Log out</button>` : ''}
+      ${hasToken() ? html`<button type="button" @click=${() => askBeforeLogout(() => leave(logOut))}>Log out</button>` : ''}
     </div>
   </header>
   ${menu(view)}
@@ -156,13 +172,15 @@ const frame = (view, content) => html`
   </main>
   ${dialog()}
   ${searchDialog(live)}
+  ${logoutDialog()}
   <div role="status">${state.announcement ? html`<div class="toast">${state.announcement}</div>` : ''}</div>`;
 
 const login = () => html`
   <main class="login">
     <h1>MeshKit</h1>
+    ${hasUnsavedText() ? html`<p class="problem warning">Your unsaved text is kept in this tab until you have signed in again.</p>` : ''}
     ${trouble.asksForToken ? html`
-      ${canSignIn ? html`<p><button type="button" class="main" @click=${() => startSignIn().catch(signInFailed)}>Sign in with your company account</button></p>` : ''}
+      ${canSignIn ? html`<p><button type="button" class="main" @click=${signIn}>Sign in with your company account</button></p>` : ''}
       ${unconfirmed ? html`
         <p class="problem" role="alert">The provider has signed in ${unconfirmed.account}, who has logged out here, and does not say whether it has asked for a password.</p>
         <p>If you are someone else, sign in from a private window.</p>
@@ -179,8 +197,14 @@ const login = () => html`
       ${trouble.hint ? html`<p>${trouble.hint}</p>` : ''}
       ${trouble.status === 401 ? html`<p class="soft">This page uses the credential of <code>omnirelay console</code>. Restart that command with a valid one.</p>` : ''}
       <button type="button" @click=${enter}>Try again</button>
-      ${hasToken() ? html`<button type="button" @click=${() => leave(logOut)}>Log out</button>` : ''}`}
-  </main>`;
+      ${hasToken() ? html`<button type="button" @click=${() => askBeforeLogout(() => leave(logOut))}>Log out</button>` : ''}`}
+  </main>
+  ${logoutDialog()}`;
+
+function signIn() {
+  storeDrafts();
+  startSignIn().catch(signInFailed);
+}
 
 function confirmAccount() {
   unconfirmed.accept();
@@ -209,11 +233,10 @@ async function submit(event) {
 /** @param endSession returns the address to go to, if any */
 async function leave(endSession) {
   // Revoking can take seconds, during which the page must show nothing and call nothing.
-  me = null;
-  root.remove();
+  forgetAll();
   stopHealth();
   live?.stop();
-  forgetAll(await endSession());
+  goTo(await endSession());
 }
 
 /** Only the tab in which the person has logged out goes to the provider. */
@@ -227,9 +250,21 @@ function skip(event) {
 
 const UNAVAILABLE = {title: 'Not available', answers: [], draw: () => html`${heading('Not available')}${noAccess('this view')}`};
 
+/** A panel comes after a long table, which the keyboard would otherwise have to pass. */
+function focusNewPanel() {
+  const panel = root.querySelector('.side.open');
+  const subject = panel ? ['peer', 'cluster', 'lock', 'revision'].map(name => place().parameters[name]).join() : '';
+  if (panel && !document.querySelector('dialog') && (subject !== openPanel || (document.activeElement === document.body && !panel.hasAttribute('tabindex')))) {
+    panel.tabIndex = -1;
+    panel.focus();
+  }
+  openPanel = subject;
+}
+
 function draw() {
   if (trouble) {
     render(login(), root);
+    afterDrawing();
     return;
   }
   if (!me) {
@@ -251,6 +286,8 @@ function draw() {
   render(frame(view, next.draw(live, me)), root);
   next.drawn?.(live);
   afterDrawing();
+  focusNewPanel();
+  tellOtherTabs();
   // On a narrow screen a table scrolls sideways, which must work by keyboard, too.
   for (const table of root.querySelectorAll('.list')) {
     if (table.scrollWidth > table.clientWidth) {
@@ -268,6 +305,5 @@ addEventListener('storage', followLogout);
 addEventListener('pageshow', event => event.persisted && followLogout());
 document.addEventListener('visibilitychange', followLogout);
 addEventListener('scroll', () => isPast() && redraw(), {passive: true});
-// Limited or refused watches do not report every change that a view shows.
-setInterval(() => me && (!canAll('Watch') || live.state === 'refused') && !document.hidden && followRights(), POLL_MS);
+setInterval(() => me && !document.hidden && followRights(), POLL_MS);
 finishSignIn().then(result => (unconfirmed = result), signInFailed).then(enter);

@@ -1,22 +1,23 @@
 // Changes that wait for somebody else's consent.
 
 import {html} from './lit-html.js';
-import {button, changedRecords} from './action.js';
+import {button} from './action.js';
 import {activity, inWords} from './activities.js';
 import {Answer} from './answer.js';
-import {post, query} from './api.js';
+import {post} from './api.js';
+import {changedRecords} from './change.js';
 import {clock, person, plural} from './format.js';
 import {heading, linkTo} from './parts.js';
+import {rejection, reviewsPath} from './requests.js';
 import {canAll} from './rights.js';
 import {announce, place, redraw, replace} from './shell.js';
-
-export const REVIEWS_PATH = 'meshkit/approvals:review';
+import {Submission} from './submission.js';
 
 const search = () => place().parameters.q ?? '';
-const reviews = new Answer(() => `${REVIEWS_PATH}?${query({search: search(), withChanges: true})}`, 1000);
+const reviews = new Answer(() => reviewsPath({search: search(), withChanges: true}), 1000);
 
-/** The request that was last carried out from this page, with its problem if that failed. */
-let applied = null;
+/** The attempts to apply each request, by its id. */
+const submissions = new Map();
 
 const pathOf = (id, word) => `meshkit/approvals/${encodeURIComponent(id)}:${word}`;
 
@@ -40,21 +41,22 @@ const decision = (review, label, isAllowed, effect) => ({
 });
 
 async function apply(id) {
-  applied = {id, isBusy: true};
+  const submission = submissions.get(id) ?? submissions.set(id, new Submission()).get(id);
+  const sending = submission.send(key => post(pathOf(id, 'apply'), {}, key));
   redraw();
-  try {
-    const {result} = await post(pathOf(id, 'apply'), {}, {'idempotency-key': crypto.randomUUID()});
+  const result = (await sending)?.result;
+  if (result) {
     announce(`Applied ${id}: ${result.changed ? `revision ${result.revision}` : 'nothing changed'}`);
-    applied = {id};
-  } catch (problem) {
-    applied = {id, problem};
   }
   reviews.fetch();
 }
 
-const failure = ({id, problem}) => html`
-  <p class="problem" role="alert">${problem.isUncertain ? `It is unknown whether ${id} was applied. It was if it disappears from this list.` : `${id} was not applied.`}
-    <br><span class="soft">${problem.message}</span></p>`;
+const failure = ([id, {problem, isUncertain, isBusy}]) => (problem ? html`
+  <div class="problem" role="alert">
+    <p>${isUncertain ? `It is unknown whether ${id} was applied. Send it again to find out; it is applied at most once.` : `${id} was not applied.`}</p>
+    <p class="soft">${problem.message}</p>
+    ${isUncertain ? html`<button type="button" ?disabled=${isBusy} @click=${() => apply(id)}>Send again</button>` : ''}
+  </div>` : '');
 
 function card(review, me) {
   const {approval, approvalsMissing: missing} = review;
@@ -78,7 +80,7 @@ function card(review, me) {
       ${!isMine && missing && review.mayReject && !review.mayApprove && !review.problem && !votes.some(vote => vote.principal === me.principal)
         ? html`<p class="soft long">Your approval would not count. The policy must list <code>${me.principal}</code> or one of your groups as an approver.</p>` : ''}
       <div class="actions">
-        ${review.mayApply ? html`<button type="button" class="main" ?disabled=${applied?.isBusy} @click=${() => apply(id)}>Apply change</button>` : ''}
+        ${review.mayApply ? html`<button type="button" class="main" ?disabled=${submissions.get(id)?.isBusy} @click=${() => apply(id)}>Apply change</button>` : ''}
         ${button(decision(review, 'Approve', review.mayApprove, `You allow ${person(requester, requesterName)} to apply exactly this change, once:`))}
         ${button(decision(review, 'Reject', review.mayReject, 'The request is removed, and this change is not applied:'))}
       </div>
@@ -90,7 +92,7 @@ export default {
   answers: [reviews],
 
   closed() {
-    applied = null;
+    submissions.forEach(({isBusy, isUncertain}, id) => isBusy || isUncertain || submissions.delete(id));
   },
 
   draw(live, me) {
@@ -101,9 +103,11 @@ export default {
         <input type="search" aria-label="Search" placeholder="Part of an id or a change" .value=${search()} @input=${e => replace({q: e.target.value})}>
       </div>
       ${reviews.problem ? html`<p class="problem" role="alert">${reviews.problem.message}</p>` : ''}
-      ${applied?.problem ? failure(applied) : ''}
+      ${[...submissions].map(failure)}
       ${found?.reviews.length === 0 ? html`<p class="soft">${search() ? 'No approval matches.' : 'No changes are waiting for approval.'}</p>` : ''}
       <div class="columns">${found?.reviews.map(each => card(each, me))}</div>
-      ${found?.hasMore ? html`<p class="soft">There are more than these ${found.reviews.length}. Search for the one that you need.</p>` : ''}`;
+      ${found?.hasMore ? html`<p class="soft">There are more than these ${found.reviews.length}. Search for the one that you need.</p>` : ''}
+      ${found?.rejections?.length ? html`
+        <section><h2>Your rejected requests</h2><ul class="plain history">${found.rejections.map(each => html`<li>${rejection(each)}</li>`)}</ul></section>` : ''}`;
   },
 };

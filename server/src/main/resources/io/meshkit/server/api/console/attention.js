@@ -7,12 +7,15 @@ import {clock, count, person, plural} from './format.js';
 import {diskProblems, health, healthLabel, isDown} from './health.js';
 import {wrongs} from './mesh.js';
 import {linkTo} from './parts.js';
+import {abortOf} from './release.js';
 import {warnings} from './replication.js';
+import {rejection} from './requests.js';
 import {can, canOn, hasView, seesAll} from './rights.js';
 import {isIdle, signOf} from './services.js';
 import {conditionOf, describe, sign, trouble} from './signs.js';
 
 const PER_KIND_MAX = 5;
+const DAY_MS = 86_400_000;
 
 const item = (condition, name, detail, advice) => html`
   <li><span class="finding">${sign(condition)}${name} ${detail}</span><span class="advice">${advice}</span></li>`;
@@ -20,11 +23,11 @@ const item = (condition, name, detail, advice) => html`
 const run = command => html`Run <code>omnirelay ${command}</code>.`;
 
 /** The problems of one kind, and how many there are. A long list is cut short. */
-const group = (list, draw, noun, view) => ({
+const group = (list, draw, noun, view, parameters = {}) => ({
   size: list.length,
   items: [
     ...list.slice(0, PER_KIND_MAX).map(draw),
-    ...(list.length > PER_KIND_MAX ? [html`<li><span class="more">${linkTo(view, {}, `and ${plural(list.length - PER_KIND_MAX, `more ${noun}`)}`)}</span></li>`] : []),
+    ...(list.length > PER_KIND_MAX ? [html`<li><span class="more">${linkTo(view, parameters, `and ${plural(list.length - PER_KIND_MAX, `more ${noun}`)}`)}</span></li>`] : []),
   ],
 });
 
@@ -74,12 +77,25 @@ const PEER_ADVICE = {
 const ofPeer = peer => item(conditionOf(peer), linkTo('mesh', {peer: peer.id}, peer.id), html`<span class="soft">${trouble(peer)}</span>`,
     PEER_ADVICE[conditionOf(peer)]?.() ?? 'Open it to see the details.');
 
+/** Nothing assigns these shards, although the namespace counts as steady. */
+const lacksOwners = ({state, unownedShards}) => state === 'steady' && unownedShards > 0;
+
+const ofUnowned = ({namespace, unownedShards}) => item('left', linkTo('shards', {namespace, state: 'unowned'}, `Shards of ${namespace}`),
+    `include ${count(unownedShards)} without an owner`, 'Start a worker for this namespace, or assign the shards.');
+
 const ofNamespace = ({state, namespace, detail}) => item(state === 'failed' ? 'left' : 'draining', linkTo('shards', {namespace}, `Shards of ${namespace}`),
     html`<span class="soft">${detail}</span>`, state !== 'plan-pending' ? 'Open the shards to see which moves or workers have failed.'
       : can('ApproveRebalancePlan', 'rebalance_plan') ? 'Review the plan, and approve or cancel it.' : 'An operator can approve the plan.');
 
 const ofDocument = ({name, rejected, current}) => item('left', linkTo('config', {name}, name), `has a version that ${plural(rejected, 'instance')} rejected`,
     `Open it to see the reason, and ${canOn('PutConfig', 'config', name) ? 'correct or roll back' : 'ask an operator to correct'} version ${count(current.version)}.`);
+
+const isRecent = (time, days) => Date.now() - Date.parse(time) < days * DAY_MS;
+
+const ofAbort = ({name, release}) => item('suspect', linkTo('config', {name}, `The release of ${name}`), abortOf(release),
+    `Open it, and correct version ${count(release.candidate.version)} before it is released again.`);
+
+const ofRejection = rejected => item('stopped', '', rejection(rejected), linkTo('approvals', {}, 'See your requests.'));
 
 const ofCluster = cluster => item('suspect', linkTo('mesh', {cluster: cluster.id}, `Cluster ${cluster.id}`), `is ${describe(cluster)}`, 'Ask its owners whether this is planned.');
 
@@ -98,21 +114,24 @@ function problems(live, found) {
   return [
     ofQuorum(found),
     group(found.replication ? warnings(found.replication) : [], ofRegions, 'warning', 'replication'),
-    group(services.sort((a, b) => isIdle(b) - isIdle(a) || a.endpoints - b.endpoints), ofService, 'service', 'services'),
+    group(services.sort((a, b) => isIdle(b) - isIdle(a) || a.endpoints - b.endpoints), ofService, 'service', 'services', {state: 'attention'}),
+    group(found.documents.filter(({release, meta}) => release?.state === 'aborted' && isRecent(meta.updatedAt, 7)), ofAbort, 'release', 'config'),
     group((found.reports ?? []).filter(each => each.rejected), ofDocument, 'document', 'config'),
     group((found.balance?.statuses ?? []).filter(each => ['failed', 'plan-pending'].includes(each.state) || each.failingNodeIds?.length), ofNamespace, 'namespace', 'shards'),
+    group((found.balance?.statuses ?? []).filter(lacksOwners), ofUnowned, 'namespace', 'shards', {state: 'unowned'}),
     group(clusters, ofCluster, 'cluster', 'mesh'),
-    group(peers.filter(peer => isOwn(peer.role)), ofPeer, 'peer', 'mesh'),
-    group((found.reviews ?? []).filter(each => !each.problem && (each.approvalsMissing || each.mayApply)), ofApproval, 'approval', 'approvals'),
+    group(peers.filter(peer => isOwn(peer.role)), ofPeer, 'peer', 'mesh', {status: 'attention'}),
+    group((found.approvals?.reviews ?? []).filter(each => !each.problem && (each.approvalsMissing || each.mayApply)), ofApproval, 'approval', 'approvals'),
+    group((found.approvals?.rejections ?? []).filter(each => isRecent(each.rejectedAt, 1)), ofRejection, 'rejection', 'approvals'),
   ];
 }
 
 /**
- * @param found services, reports on documents, balance, leases, probes, replication and reviews of approvals, as far as they are known
+ * @param found services, documents and the reports on them, balance, leases, probes, replication and approvals, as far as they are known
  * @param answers from which they come
  */
 export function attentionSection(live, found, answers) {
-  if (!['services', 'mesh', 'shards', 'quorum'].some(view => hasView(view)) && !found.reports) {
+  if (!['services', 'mesh', 'shards', 'quorum'].some(view => hasView(view)) && !found.reports && !found.approvals) {
     return '';
   }
   const groups = problems(live, found);

@@ -1,12 +1,12 @@
 // The audit history: search, and each change with both sides.
 
 import {html} from './lit-html.js';
-import {changedRecords} from './action.js';
 import {capitalized, CHANGES, choicesOf, inWords} from './activities.js';
 import {Answer} from './answer.js';
 import {get, query} from './api.js';
-import {ago, clock, count, principalOf, who} from './format.js';
-import {heading} from './parts.js';
+import {changedRecords} from './change.js';
+import {ago, clock, count, who} from './format.js';
+import {choice, heading} from './parts.js';
 import {auditPath, seesAllHistory} from './rights.js';
 import {nounOf, refusal, sentence} from './sentences.js';
 import {linkWith, place, redraw, replace} from './shell.js';
@@ -19,9 +19,25 @@ const SINCE = {'15m': [15, 'last 15 minutes'], '1h': [60, 'last hour'], '1d': [1
 
 const since = word => (SINCE[word] ? new Date(Math.floor(Date.now() / 60_000 - SINCE[word][0]) * 60_000).toISOString() : '');
 
+/** The local midnight that begins the day, or a later one. Empty if the text is not a date. */
+function midnight(day, laterDays = 0) {
+  const time = new Date(`${day}T00:00`);
+  time.setDate(time.getDate() + laterDays);
+  return time.toJSON() ?? '';
+}
+
 function filter() {
-  const {actor, kind, name, q, verb, ticket, outcome} = place().parameters;
-  return `${auditPath()}?${query({actor, kind, name: kind && name, search: kind && q, verb, changeTicket: ticket, outcome, descending: true, pageSize: PAGE})}`;
+  const {actor = '', kind, name, q, verb, ticket, outcome, first, last} = place().parameters;
+  return `${auditPath()}?${query({
+    [actor.includes('://') ? 'actor' : 'actorName']: actor, kind, name: kind && name, search: kind && q, verb, changeTicket: ticket, outcome,
+    since: first && midnight(first), until: last && midnight(last, 1), descending: true, pageSize: PAGE,
+  })}`;
+}
+
+/** Whether the filter has asked for this change of an entry by its name. */
+function isSought(change) {
+  const {kind, name, q} = place().parameters;
+  return change.kind === kind && (name ? change.name === name : Boolean(q) && change.name.toLowerCase().includes(q.toLowerCase()));
 }
 
 /**
@@ -32,7 +48,7 @@ const list = new Answer(() => `${filter()} ${place().parameters.time}`, undefine
 
 async function read() {
   const shown = list.value;
-  const address = `${filter()}&${query({since: since(place().parameters.time)})}`;
+  const address = `${filter()}&${query({since: place().parameters.first ? '' : since(place().parameters.time)})}`;
   // Reading the list again would drop its older pages, or repeat a long search.
   if (shown && (shown.hasOlderPages || shown.entries.length < PAGE)) {
     const newer = shown.isBehind ? null : await newerThan(shown);
@@ -92,7 +108,7 @@ async function addOlder(shown) {
 const detail = entry => html`
   <aside class="side open" aria-labelledby="entry">
     <a class="close" href=${linkWith({revision: ''})}>Close</a>
-    <h2 id="entry">${sentence(entry)}</h2>
+    <h2 id="entry">${sentence(entry, isSought)}</h2>
     <dl>
       <dt>Revision</dt><dd>${count(entry.revision)}</dd>
       <dt>When</dt><dd>${clock(entry.time)} <span class="soft">${ago(entry.time)}</span></dd>
@@ -101,19 +117,19 @@ const detail = entry => html`
       ${entry.changeTicket ? html`<dt>Ticket</dt><dd><a href=${linkWith({ticket: entry.changeTicket, revision: ''})}>${entry.changeTicket}</a></dd>` : ''}
     </dl>
     ${entry.denied.map(each => html`<p>${refusal(each)}, last at ${clock(each.lastAt)}.<br><span class="soft">${inWords(each.message)}</span></p>`)}
-    ${changedRecords(entry.changes, ({kind, name}, title) => html`<a href=${linkWith({kind, name, q: '', revision: entry.revision})}>${title}</a>`)}
+    ${changedRecords(entry.changes.toSorted((a, b) => isSought(b) - isSought(a)), ({kind, name}, title) => html`<a href=${linkWith({kind, name, q: '', revision: entry.revision})}>${title}</a>`)}
   </aside>`;
 
-/** An entry that a link names, but that is not in the list. */
+/** The entry that is open. Unlike those of the list, it is read again, because a purge can change it. */
 const single = new Answer(() => {
   const revision = Number(place().parameters.revision);
   return Number.isSafeInteger(revision) && revision > 0 ? `${auditPath()}?${query({fromRevision: revision, toRevision: revision})}` : '';
-}, 1e9);
+});
 
 const row = (entry, isChosen) => html`
   <tr class=${isChosen ? 'current' : ''}>
     <td class="time">${clock(entry.time)}</td>
-    <td class="long what"><a class="sentence ${entry.denied.length ? 'bad' : ''}" href=${linkWith({revision: entry.revision})}>${sentence(entry)}</a></td>
+    <td class="long what"><a class="sentence ${entry.denied.length ? 'bad' : ''}" href=${linkWith({revision: entry.revision})}>${sentence(entry, isSought)}</a></td>
     <td class="wide long soft">${entry.reason}${entry.changeTicket ? html` <span class="tag">${entry.changeTicket}</span>` : ''}</td>
     <td class="wide number soft">${count(entry.revision)}</td>
   </tr>`;
@@ -122,11 +138,19 @@ const row = (entry, isChosen) => html`
 const text = (label, value, parameters) => html`
   <input type="search" aria-label=${label} placeholder=${label} .value=${value ?? ''} @change=${e => replace({...parameters(e.target.value.trim()), revision: ''})}>`;
 
-const choice = (name, label, options, value) => html`
-  <select aria-label=${label} @change=${e => replace({[name]: e.target.value, revision: ''})}>
-    <option value="">${label}</option>
-    ${options.map(([key, title]) => html`<option value=${key} ?selected=${key === value}>${title}</option>`)}
-  </select>`;
+const menu = (name, label, options, more) => choice(name, label, [['', label], ...options], {revision: '', ...more});
+
+const day = (name, label) => html`
+  <label class="inline">${label} <input type="date" name=${name} .value=${place().parameters[name] ?? ''} @change=${e => replace({[name]: e.target.value, time: '', revision: ''})}></label>`;
+
+function nameFilter({name, q, exact}) {
+  const typed = name ?? q ?? '';
+  const isExact = Boolean(name ?? exact);
+  const find = (value, whole) => (whole ? {name: value, q: '', exact: 'yes'} : {name: '', q: value, exact: ''});
+  return html`
+    ${text('Name', typed, value => find(value, isExact))}
+    <label class="choice"><input type="checkbox" name="exact" .checked=${isExact} @change=${e => replace({...find(typed, e.target.checked), revision: ''})}> Whole name</label>`;
+}
 
 const KINDS = ['peer', 'cluster', 'shard', 'config', 'service', 'leadership', 'role', 'binding', 'token', 'member', 'rebalance_plan', 'rebalance_policy', 'worker', 'approval', 'action_policy', 'experiment'];
 
@@ -140,17 +164,18 @@ export default {
     const startMs = Date.parse(since(parameters.time)) || 0;
     const all = shown?.entries.filter(entry => Date.parse(entry.time) >= startMs) ?? [];
     const revision = Number(parameters.revision);
-    const chosen = revision && (all.find(entry => entry.revision === revision) ?? single.look()?.entries[0]);
+    const chosen = single.look()?.entries[0];
     return html`
       ${heading('Audit', !seesAllHistory())}
       <div class="filters compact" role="search">
-        ${choice('kind', 'Any kind', KINDS.filter(auditPath).map(kind => [kind, capitalized(nounOf(kind))]), parameters.kind)}
-        ${parameters.kind ? text('Name', parameters.name ?? parameters.q, q => ({q, name: ''})) : ''}
-        ${text('Who', who(parameters.actor), typed => ({actor: principalOf(typed)}))}
-        ${choice('verb', 'Any action', choicesOf([...new Set([...CHANGES, parameters.verb || CHANGES[0]])]), parameters.verb)}
+        ${menu('kind', 'Any kind', KINDS.filter(auditPath).map(kind => [kind, capitalized(nounOf(kind))]))}
+        ${parameters.kind ? nameFilter(parameters) : ''}
+        ${text('Who', who(parameters.actor), actor => ({actor}))}
+        ${menu('verb', 'Any action', choicesOf([...new Set([...CHANGES, parameters.verb || CHANGES[0]])]))}
         ${text('Ticket', parameters.ticket, ticket => ({ticket}))}
-        ${choice('time', 'Any time', Object.entries(SINCE).map(([key, [, title]]) => [key, title]), parameters.time)}
-        ${seesAllHistory() ? choice('outcome', 'Any outcome', [['applied', 'Applied'], ['denied', 'Refused']], parameters.outcome) : ''}
+        ${menu('time', 'Any time', Object.entries(SINCE).map(([key, [, title]]) => [key, title]), {first: '', last: ''})}
+        ${day('first', 'First day')}${day('last', 'Last day')}
+        ${seesAllHistory() ? menu('outcome', 'Any outcome', [['applied', 'Applied'], ['denied', 'Refused']]) : ''}
       </div>
       ${list.problem ? html`<p class="problem" role="alert">${list.problem.message}</p>` : ''}
       ${shown?.isBehind ? html`<p class="actions banner">There are many newer entries. <button type="button" @click=${showNewest}>Show the newest</button></p>` : ''}
@@ -158,7 +183,7 @@ export default {
         <div class="main">
           <table class="list audit">
             <thead><tr><th>When</th><th>What happened</th><th class="wide">Why</th><th class="wide number">Revision</th></tr></thead>
-            <tbody>${all.map(entry => row(entry, entry === chosen))}</tbody>
+            <tbody>${all.map(entry => row(entry, entry.revision === revision))}</tbody>
           </table>
           ${all.length === 0 && !list.problem ? html`<p class="soft">${shown ? 'Nothing matches.' : 'Searching…'}</p>` : ''}
           ${shown?.cursor ? html`<p><button type="button" @click=${() => addOlder(shown)}>Older</button></p>` : ''}

@@ -18,7 +18,7 @@ const preview = live => tried => {
   return html`
     ${[...changed.values()].map(cluster => html`<p>${cluster.id} becomes ${cluster.state}.</p>`)}
     ${seesAll('cluster') ? html`
-      <p>Calls ${outranked.length ? 'still ' : ''}go to <b>${best.map(cluster => cluster.id).join(' and ')}</b> for the services that have peers there.
+      <p>Calls ${outranked.length ? 'still ' : ''}go to <b>${best.map(cluster => cluster.id).join(' and ')}</b> for the services that have peers there${tried.result.calls ? ', apart from those named above' : ''}.
         ${outranked.length ? `To move them to ${outranked[0].id}, also demote the clusters that have a higher priority.` : ''}</p>
       <table class="list">
         <thead><tr><th>Active afterwards</th><th class="number">Priority</th></tr></thead>
@@ -26,23 +26,27 @@ const preview = live => tried => {
       </table>` : html`<p>Calls go to the active cluster with the highest priority, which may be one that you cannot see.</p>`}`;
 };
 
-const change = (live, {id}, label) => ({
+const change = (live, {id, meta}, label) => ({
   verb: `${label}Cluster`,
   on: {name: id, clusterId: id},
   label,
   title: `${label} ${id}`,
   needsTicket: true,
+  before: {meta},
   path: `meshkit/clusters/${encodeURIComponent(id)}:${label.toLowerCase()}`,
   preview: preview(live),
   command: ['mesh', 'clusters', label.toLowerCase(), id],
 });
+
+const asShown = ({id, meta}) => ({id, options: {ifMatch: `"${meta.modRevision}"`}});
 
 /** The promotion comes first, because the last active cluster cannot be demoted. */
 const failover = (live, cluster, from) => ({
   ...change(live, cluster, 'Promote'),
   title: `Promote ${cluster.id} and demote ${from.join(', ')}`,
   path: 'meshkit/transactions',
-  body: {operations: [{promoteCluster: {id: cluster.id}}, ...from.map(id => ({demoteCluster: {id}}))]},
+  headers: {},
+  body: {operations: [{promoteCluster: asShown(cluster)}, ...from.map(id => ({demoteCluster: asShown(live.get('cluster', id))}))]},
   command: ['mesh', 'clusters', 'promote', cluster.id, `--from=${from.join(',')}`],
 });
 
@@ -69,6 +73,7 @@ export function clusterPanel(live, id) {
           ${field('Calls', cluster.summary?.outOfService && 'Its peers get none.')}
           ${field('Region', cluster.region)}
           ${field('Priority', String(cluster.priority))}
+          ${field('Failover', !isActive(cluster) && (cluster.ready ? 'It can take over automatically.' : 'It takes over only by hand, until it is marked as ready.'))}
           ${field('Owners', cluster.owners.join(', '))}
         </dl>
         ${isActive(cluster) ? html`<div class="actions">${button(change(live, cluster, 'Demote'))}</div>` : promotion(live, cluster)}`

@@ -1,7 +1,8 @@
 // The list of config documents.
 
 import {html} from './lit-html.js';
-import {documentAnswers, documentDrawn, documentPage, formatOf} from './document.js';
+import {formatOf} from './content.js';
+import {documentAnswers, documentDrawn, documentPage} from './document.js';
 import {ago, author, count, matcherOf} from './format.js';
 import {Live} from './live.js';
 import {accessEnded, heading} from './parts.js';

@@ -2,9 +2,9 @@
 
 import {html} from './lit-html.js';
 import './lib/diff.js';
-import {plural} from './format.js';
+import {firstOf} from './more.js';
 
-const LINES_MAX = 2000;
+const LINES_SHOWN = 2000;
 const CONTEXT_LINES = 3;
 const CACHED_MAX = 4;
 /** The work grows with the square of the edits, so comparing two large texts without these bounds could freeze the page. */
@@ -106,8 +106,8 @@ export function textDiff(before, after) {
   if (before === after) {
     return html`<p class="soft">The content is the same.</p>`;
   }
-  const lines = cachedDiffLines(before, after);
+  const [lines, more] = firstOf(`lines ${before.length} ${after.length}`, cachedDiffLines(before, after), LINES_SHOWN, 'line');
   return html`
-    <div class="diff">${lines.slice(0, LINES_MAX).map(line => html`<div class=${CLASSES[line[0]] ?? ''}>${line}</div>`)}</div>
-    ${lines.length > LINES_MAX ? html`<p class="soft">and ${plural(lines.length - LINES_MAX, 'more line')}</p>` : ''}`;
+    <div class="diff">${lines.map(line => html`<div class=${CLASSES[line[0]] ?? ''}>${line}</div>`)}</div>
+    ${more}`;
 }

@@ -99,13 +99,9 @@ export const shell = args => args
     .join(' ');
 
 /** What every change changes. */
-const HEADER = /^(meta\.(version|modRevision|createRevision|updatedAt|updatedBy|changeTicket|versionVector)|adminStateSince$)/;
+const HEADER = /^(meta\.(version|modRevision|createRevision|updatedAt|updatedBy(Name)?|changeTicket|versionVector)|adminStateSince$)/;
 
 function flatten(value, path, into) {
-  // In a structured document, the types of values and empty values matter.
-  if (path === 'document' && value) {
-    return into.set(path, `${JSON.stringify(value, null, 2)}\n`);
-  }
   if (value === '' && /(^|\.)(labels|annotations)\./.test(path)) {
     return into.set(path, '""');
   }

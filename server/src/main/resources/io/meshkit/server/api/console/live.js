@@ -19,6 +19,7 @@ const KINDS = {
   leadership: ['leadership', r => r.scope],
   worker: ['worker', r => `${r.namespace}/${r.nodeId}`],
   approval: ['approval', r => r.id],
+  config_purge: ['configPurge', r => r.name],
 };
 
 /** A function of the records that is worked out again only when one has changed. */

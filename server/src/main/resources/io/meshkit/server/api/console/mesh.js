@@ -5,7 +5,7 @@ import {clusterPanel} from './cluster.js';
 import {clock, count, matcherOf, plural} from './format.js';
 import {derived} from './live.js';
 import {CellMap} from './map.js';
-import {heading, mapSection} from './parts.js';
+import {choice, heading, mapSection} from './parts.js';
 import {peerPanel, panelAnswers} from './peer.js';
 import {seesAll} from './rights.js';
 import {rows} from './rows.js';
@@ -43,7 +43,9 @@ function select(live, {q = '', region = '', cluster = '', status = ''}) {
     const found = live.list('peer').filter(peer => (!region || peer.region === region) && (!cluster || peer.clusterId === cluster) && matches(peer));
     const counts = {};
     found.forEach(peer => (counts[conditionOf(peer)] = (counts[conditionOf(peer)] ?? 0) + 1));
-    const peers = status ? found.filter(peer => conditionOf(peer) === status) : found;
+    const troubled = found.filter(peer => peer.summary?.needsAttention);
+    counts.attention = troubled.length;
+    const peers = status === 'attention' ? troubled : found.filter(peer => !status || conditionOf(peer) === status);
     shown = {key, peers, counts, all: found.length, bands: bandsOf(peers, live)};
   }
   return shown;
@@ -101,7 +103,7 @@ function attention(live) {
           <li>${sign(conditionOf(peer))} <a href=${linkWith({peer: peer.id})}>${peer.id}</a>
             <span class="soft">${trouble(peer)}</span></li>`)}
       </ul>
-      ${peers.length > WRONGS_MAX ? html`<p class="soft">and ${plural(peers.length - WRONGS_MAX, 'more peer', 'more peers')}: choose a state above</p>` : ''}
+      ${peers.length > WRONGS_MAX ? html`<p><a href=${link('mesh', {status: 'attention'})}>and ${plural(peers.length - WRONGS_MAX, 'more peer')}</a></p>` : ''}
       <h2 ?hidden=${live.list('cluster').length === 0}>Clusters</h2>
       <ul class="plain">${live.list('cluster').map(cluster => html`
         <li><a href=${link('mesh', {cluster: cluster.id})}>${cluster.id}</a> <span class="soft">${conditionOf(cluster)}, priority ${cluster.priority}</span></li>`)}
@@ -109,17 +111,17 @@ function attention(live) {
     </aside>`;
 }
 
-const filters = (live, {q = '', region = '', status = ''}, {counts, all}) => html`
+const filters = (live, {q = '', cluster = '', status = ''}, {counts, all}) => html`
   <div class="filters" role="search">
     <input type="search" aria-label="Filter peers" placeholder="Name, address, role, or label=value" .value=${q} @input=${e => replace({q: e.target.value})}>
-    <select aria-label="Region" @change=${e => replace({region: e.target.value})}>
-      <option value="">All regions</option>
-      ${regions(live).filter(Boolean).map(each => html`<option value=${each} ?selected=${each === region}>${each}</option>`)}
-    </select>
+    ${choice('region', 'Region', [['', 'All regions'], ...regions(live).filter(Boolean).map(each => [each, each])])}
     <div class="states" role="group" aria-label="State">
       <a href=${linkWith({status: ''})} aria-current=${status ? 'false' : 'true'}>all <b>${count(all)}</b></a>
+      ${counts.attention || status === 'attention' ? html`
+        <a href=${linkWith({status: 'attention'})} aria-current=${status === 'attention' ? 'true' : 'false'}>need attention <b>${count(counts.attention)}</b></a>` : ''}
       ${Object.keys(CONDITIONS).filter(name => counts[name] || name === status).map(name => html`
         <a href=${linkWith({status: name === status ? '' : name})} title=${CONDITIONS[name][1]} aria-current=${name === status ? 'true' : 'false'}>${sign(name)}${name} <b>${count(counts[name])}</b></a>`)}
+      ${cluster ? html`<a href=${linkWith({cluster: '', from: ''})} aria-current="true" title="Show those of every cluster">of ${cluster} ×</a>` : ''}
     </div>
   </div>`;
 

@@ -3,7 +3,6 @@
 import {html} from './lit-html.js';
 import {Answer} from './answer.js';
 import {get} from './api.js';
-import {REVIEWS_PATH} from './approvals.js';
 import {attentionSection} from './attention.js';
 import {hasStatusOfAll, lookUpServices, STATUS_PATH} from './catalog.js';
 import {keep} from './config.js';
@@ -15,6 +14,7 @@ import {peerCounts} from './mesh.js';
 import {heading, linkTo} from './parts.js';
 import {balancePath} from './plans.js';
 import {recentChanges, recentSection} from './recent.js';
+import {reviewsPath} from './requests.js';
 import {canAll, hasView, mightOn, namesFor, pathIfAllowed, seesAll, seesAllHistory, watchOf} from './rights.js';
 import {isDegraded, isIdle} from './services.js';
 import {link} from './shell.js';
@@ -35,7 +35,8 @@ const balance = new Answer(balancePath, 10_000);
 const leases = new Answer(pathIfAllowed('GetLeaseSummary', 'meshkit/leases:summary'));
 const probes = new Answer(pathIfAllowed('ListProbes', 'omnirelay/control/probes'), 5000);
 const replication = new Answer(pathIfAllowed('GetReplicationStatus', 'meshkit/replication'));
-const reviews = new Answer(() => (hasView('approvals') ? REVIEWS_PATH : ''));
+const reviews = new Answer(() => (hasView('approvals') ? reviewsPath() : ''));
+const aborted = new Answer(() => (hasCounts('config') && canAll('ListConfig') ? `meshkit/config?releaseState=aborted&orderBy=modRevision%20desc&pageSize=${DOCUMENTS_MAX}` : ''), 5000);
 
 const hasCounts = kind => canAll('GetCapacity') && seesAll(kind);
 
@@ -114,7 +115,7 @@ function probeResults() {
 
 export default {
   title: 'Overview',
-  answers: [services, reports, capacity, balance, recentChanges, leases, probes, replication, reviews],
+  answers: [services, reports, capacity, balance, recentChanges, leases, probes, replication, reviews, aborted],
   isLoading: () => !own.whole,
 
   opened(moved) {
@@ -133,7 +134,7 @@ export default {
     peers = live;
     const isEmpty = canAll('RegisterPeer') && live.whole && live.list('peer').length === 0 && capacity.look() && !['shard', 'config', 'leadership'].some(records);
     const found = {services: services.look()?.services, reports: reports.look(), balance: balance.look(), leases: leases.look(), probes: probes.look(),
-      replication: replication.look(), reviews: reviews.look()?.reviews};
+      replication: replication.look(), approvals: reviews.look(), documents: aborted.look()?.configs ?? own.list('config')};
     const isLimited = ['peer', 'config', 'shard', 'leadership'].some(kind => watchOf(kind) && !seesAll(kind)) || (hasView('audit') && !seesAllHistory());
     const columns = [
       [ownDocuments()],
@@ -142,7 +143,7 @@ export default {
     ].map(sections => sections.filter(Boolean)).filter(sections => sections.length);
     return html`
       ${heading('Overview', isLimited)}
-      ${attentionSection(live, found, [services, reports, balance, probes, replication, reviews])}
+      ${attentionSection(live, found, [services, reports, balance, probes, replication, reviews, aborted])}
       ${isEmpty ? nextSteps() : ''}
       ${tiles(live)}
       <div class="columns">${columns.map(sections => html`<div>${sections}</div>`)}</div>`;

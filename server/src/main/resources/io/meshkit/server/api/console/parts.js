@@ -1,5 +1,6 @@
 // Parts that several views have in common.
 
+import {repeat} from './directives/repeat.js';
 import {html} from './lit-html.js';
 import {hasView} from './rights.js';
 import {link, place, replace} from './shell.js';
@@ -13,6 +14,21 @@ export const heading = (title, isLimited = false) => html`
 
 /** A row of a description list, unless its value is empty. */
 export const field = (title, value) => (value ? html`<dt>${title}</dt><dd>${value}</dd>` : '');
+
+/**
+ * A menu for one parameter of the address, which it always shows.
+ *
+ * @param options pairs of a value and its title; the first is for the empty value
+ * @param more what else a choice changes in the address
+ */
+export function choice(name, label, options, more = {}) {
+  const chosen = place().parameters[name] ?? '';
+  const all = options.some(([value]) => value === chosen) ? options : [...options, [chosen, chosen]];
+  return html`
+    <select aria-label=${label} @change=${e => replace({[name]: e.target.value, ...more})}>
+      ${repeat(all, ([value]) => value, ([value, title]) => html`<option value=${value} .selected=${value === chosen}>${title}</option>`)}
+    </select>`;
+}
 
 /** For an address that the viewer has typed or was sent. */
 export const noAccess = what => html`<p>Your access does not include ${what}. <a href=${link('access')}>See what it includes.</a></p>`;

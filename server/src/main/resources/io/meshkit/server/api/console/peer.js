@@ -77,6 +77,13 @@ const drainPreview = peer => ({
       : found.problem ? html`<p class="problem">It is unknown whether its shards can move: ${found.problem.message}</p>` : shardMoves(found)}`,
 });
 
+const EFFECTS = {
+  cordon: 'stops getting calls and new shards. It keeps the shards that it has.',
+  uncordon: 'can get calls and new shards again.',
+  resume: 'can get calls and shards again.',
+  quarantine: 'stops getting calls, and gives up its shards. That lasts until an operator lifts the quarantine, even if it registers again.',
+};
+
 const changeOf = (peer, [verb, word, label, body]) => ({
   verb,
   on: {name: peer.id, clusterId: peer.clusterId},
@@ -86,7 +93,7 @@ const changeOf = (peer, [verb, word, label, body]) => ({
   body,
   before: peer,
   command: ['mesh', 'peers', word, peer.id],
-  ...(word === 'drain' && drainPreview(peer)),
+  ...(word === 'drain' ? drainPreview(peer) : EFFECTS[word] && {preview: () => html`<p>${peer.id} ${EFFECTS[word]}</p>`}),
 });
 
 const pairs = map => Object.entries(map).map(([key, value]) => html`<span class="tag">${key}=${value}</span>`);
@@ -100,7 +107,7 @@ function load() {
     return shards.problem ? shards.problem.message : '…';
   }
   const more = found.nextCursor ? 'more than ' : '';
-  return linkTo('shards', {q: name()}, `${more}${plural(found.shards.length, 'shard')}${found.readInfo.limited ? ' that you can see' : ''}`);
+  return linkTo('shards', {owner: name()}, `${more}${plural(found.shards.length, 'shard')}${found.readInfo.limited ? ' that you can see' : ''}`);
 }
 
 /** When it came into this condition, as far as its latest changes tell. */

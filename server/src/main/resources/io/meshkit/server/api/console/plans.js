@@ -4,6 +4,7 @@ import {html} from './lit-html.js';
 import {button} from './action.js';
 import {Answer} from './answer.js';
 import {ago, clock, count, plural, who} from './format.js';
+import {firstOf} from './more.js';
 import {can} from './rights.js';
 import {linkWith} from './shell.js';
 
@@ -13,7 +14,7 @@ const statuses = new Answer(balancePath);
 
 export const plansAnswers = [statuses];
 
-const MOVES_MAX = 100;
+const ROWS_SHOWN = 100;
 const CLOSED_MAX = 5;
 
 const VERBS = {
@@ -46,17 +47,19 @@ const EFFECTS = {
 };
 
 function loads(plan) {
-  const changed = plan.loads.filter(load => load.currentShards !== load.proposedShards);
+  const [changed, more] = firstOf('loads', plan.loads.filter(load => load.currentShards !== load.proposedShards), ROWS_SHOWN, 'node');
   return changed.length === 0 ? '' : html`
     <table class="list">
       <caption>Load per node, in shards</caption>
       <thead><tr><th>Node</th><th class="number">Before</th><th class="number">After</th><th class="number">Fair share</th></tr></thead>
-      <tbody>${changed.slice(0, MOVES_MAX).map(load => html`
+      <tbody>${changed.map(load => html`
         <tr><td>${load.nodeId}</td><td class="number">${count(load.currentShards)}</td><td class="number"><b>${count(load.proposedShards)}</b></td>
           <td class="number">${load.fairShards.toFixed(1)}</td></tr>`)}</tbody>
     </table>
-    ${changed.length > MOVES_MAX ? html`<p class="soft">and ${plural(changed.length - MOVES_MAX, 'more node')}</p>` : ''}`;
+    ${more}`;
 }
+
+const isPending = move => move.state === 'pending';
 
 /** @param before the plan as it is now, unless it is new */
 const preview = (word, before) => ({rebalancePlan: plan}) => {
@@ -64,17 +67,21 @@ const preview = (word, before) => ({rebalancePlan: plan}) => {
     return html`<p>No shard needs to move.</p>`;
   }
   const stops = ['pause', 'cancel'].includes(word);
-  const remaining = stops ? before.moves.filter(move => move.state === 'pending') : plan.moves.filter(move => ['pending', 'moving'].includes(move.state));
+  const remaining = (stops ? before : plan).moves.filter(isPending);
+  // The dry run skips the moves that are impossible now. A rollback is another plan.
+  const impossible = stops ? [] : plan.moves.filter((move, i) => move.state === 'skipped' && (word === 'rollback' || isPending(before.moves[i])));
+  const [listed, more] = firstOf('preview', [...impossible, ...remaining], ROWS_SHOWN, 'move');
   return html`
-    <p>${plural(remaining.length, 'move')}. ${EFFECTS[word]}</p>
+    ${impossible.length ? html`<p class="problem warning">${plural(impossible.length, 'move is', 'moves are')} impossible now, and will be skipped.</p>` : ''}
+    <p>${remaining.length || stops ? `${plural(remaining.length, 'move')}. ${EFFECTS[word]}` : 'No shard would move.'}</p>
     <table class="list">
       <caption>Moves</caption>
       <thead><tr><th>Shard</th><th>From</th><th>To</th></tr></thead>
-      <tbody>${remaining.slice(0, MOVES_MAX).map(move => html`
-        <tr title=${move.reason}><td>${move.shardId}</td><td>${move.fromNodeId || 'no owner'}</td><td>${move.toNodeId}</td></tr>`)}</tbody>
+      <tbody>${listed.map(move => html`
+        <tr title=${move.reason}><td>${move.shardId}</td><td>${move.fromNodeId || 'no owner'}</td><td>${move.toNodeId}${impossible.includes(move) ? html`<div class="bad">Impossible: ${move.detail}</div>` : ''}</td></tr>`)}</tbody>
     </table>
-    ${remaining.length > MOVES_MAX ? html`<p class="soft">and ${plural(remaining.length - MOVES_MAX, 'more move')}</p>` : ''}
-    ${stops ? '' : loads(plan)}`;
+    ${more}
+    ${stops || impossible.length ? '' : loads(plan)}`;
 };
 
 const change = (plan, word) => ({
@@ -83,7 +90,10 @@ const change = (plan, word) => ({
   label: VERBS[word][1],
   title: `${VERBS[word][1].replace(/ plan$/, '')} plan ${plan.id}`,
   path: `meshkit/rebalance-plans/${encodeURIComponent(plan.id)}:${word}`,
+  // A running plan changes with each move, and it must be possible to stop it nevertheless.
+  before: plan.state === 'executing' ? undefined : plan,
   preview: preview(word, plan),
+  isPossible: tried => !['approve', 'rollback'].includes(word) || tried.rebalancePlan.moves.some(isPending),
   command: ['mesh', 'shards', 'rebalance', word, plan.id],
 });
 
@@ -104,15 +114,20 @@ const scores = move => Object.entries(move.scores)
     .filter(([, score]) => score !== 0)
     .map(([name, score]) => `${name} ${score > 0 ? '+' : ''}${score.toFixed(2)}`).join(', ');
 
-const moves = plan => html`
+function moves(plan) {
+  const sorted = plan.moves.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
+  const [listed, more] = firstOf(plan.id, sorted, ROWS_SHOWN, 'move');
+  return html`${movesTable(listed)}${more}`;
+}
+
+const movesTable = listed => html`
   <table class="list moves">
     <thead><tr><th>Shard</th><th>From</th><th>To</th><th>State</th><th class="wide">Why</th><th class="wide">Better by</th></tr></thead>
-    <tbody>${plan.moves.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state)).slice(0, MOVES_MAX).map(move => html`
+    <tbody>${listed.map(move => html`
       <tr><td>${move.shardId}</td><td>${move.fromNodeId || 'no owner'}</td><td>${move.toNodeId}</td>
         <td class=${move.state === 'failed' ? 'bad' : move.state}>${move.state}${move.detail ? html`<div class="soft">${move.detail}</div>` : ''}</td>
         <td class="wide">${move.reason}</td><td class="wide soft">${scores(move)}</td></tr>`)}</tbody>
-  </table>
-  ${plan.moves.length > MOVES_MAX ? html`<p class="soft">and ${plan.moves.length - MOVES_MAX} more moves</p>` : ''}`;
+  </table>`;
 
 function planCard(plan, isShown) {
   const done = plan.moves.filter(move => move.state === 'done').length;

@@ -11,7 +11,7 @@ import {link} from './shell.js';
 const SHOWN = 8;
 
 /** The kinds whose sentences say more with the content of the record. Other records can be large, and are not read. */
-const DETAILED = ['binding', 'token', 'peer', 'leadership'];
+const DETAILED = ['binding', 'token', 'peer', 'cluster', 'leadership'];
 const DETAILED_CHANGES_MAX = 10;
 
 const hasHeads = () => canAll('ListAuditHeads') || (can('ListAuditHeads') && !canAll('ListAudit'));

@@ -1,8 +1,9 @@
 // The regions: which takes the writes, how far the others are behind, and moving the writes to another.
 
 import {html} from './lit-html.js';
-import {button, sides} from './action.js';
+import {button} from './action.js';
 import {Answer} from './answer.js';
+import {sides} from './change.js';
 import {brief, clock, count, plural, shell, span, who} from './format.js';
 import {heading, linkTo} from './parts.js';
 import {elsewhere} from './primary.js';

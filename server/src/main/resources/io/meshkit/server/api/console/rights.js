@@ -32,11 +32,15 @@ const WATCHES = {
 export const WATCH_OF_ALL_KINDS = 'meshkit/events';
 
 let held = [];
+let principal = '';
 
 /** @param me the viewer, as the registry describes them */
 export function useRights(me) {
   held = me.rights;
+  principal = me.principal;
 }
+
+export const isMe = other => other === principal;
 
 const scopeOf = verb => (OBSERVING.test(verb) ? 'observe' : /^(Get|List|Watch|Resolve)/.test(verb) ? 'read' : 'operate');
 

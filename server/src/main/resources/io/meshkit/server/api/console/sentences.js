@@ -57,7 +57,8 @@ const PHRASES = {
   AdvanceConfigRelease: ({name}) => `updated the steps and instances of the release of ${name}`,
   PromoteConfig: ({name}) => `promoted the candidate of ${name}`,
   AbortConfigRelease: ({name}) => `aborted the release of ${name}`,
-  EndConfigRelease: ({name, after}) => `${after?.release?.state ?? 'ended'} the release of ${name}`,
+  EndConfigRelease: ({name, after, action}) => `${{abort: 'aborted', promotion: 'promoted'}[action] ?? after?.release?.state ?? 'ended'} the release of ${name}`,
+  PutConfig: ({name, action}) => action === 'rollback' && `rolled back ${name}`,
   PurgeConfig: ({name}) => `purged versions of ${name}`,
   FenceWrites: () => 'fenced writes in all regions',
   UnfenceWrites: () => 'allowed writes again in all regions',
@@ -78,11 +79,21 @@ const NOTES = {
 };
 
 /** An action such as a drain changes records of several kinds, and its verb names the main one. */
-const mainChange = ({verb, changes}) => changes.find(change => wordsOfVerb(verb).includes(change.kind.split('_').at(-1))) ?? changes[0];
+const mainChange = ({verb, changes}) => changes.find(change => wordsOfVerb(verb).includes(change.kind.split('_').at(-1)))
+    ?? changes.find(change => change.kind !== 'approval') ?? changes[0];
 
-function phrase(entry) {
+function failover({verb, action, changes}) {
+  const clusters = changes.filter(change => change.kind === 'cluster');
+  const became = state => clusters.filter(({before, after}) => after?.cluster.state === state && before && before.cluster.state !== state).map(each => each.name).join(', ');
+  if (['Transact', 'FailOverCluster'].includes(verb) && became('passive') && became('active')) {
+    return `failed over from cluster ${became('passive')} to ${became('active')}`;
+  }
+  return (action === 'failover' || verb === 'FailOverCluster') && `failed over between the clusters ${clusters.map(each => each.name).join(' and ')}`;
+}
+
+function phrase(entry, isSought) {
   const [action] = wordsOfVerb(entry.verb);
-  const change = mainChange(entry);
+  const change = entry.changes.find(isSought) ?? mainChange(entry);
   if (!change) {
     return NOTES[entry.verb] ?? 'updated the internal state';
   }
@@ -93,10 +104,10 @@ function phrase(entry) {
       && Boolean(each.before) === Boolean(before) && Boolean(each.after) === Boolean(after) && recordOf(each.after)?.status === after?.status);
   const name = `${nounOf(change.kind)} ${change.name}${others && isUniform ? ` and ${count(others)} more` : ''}`;
   // A change that needs approval creates only the request.
-  if (change.kind === 'approval' && !['approve', 'reject', 'forget'].includes(action)) {
+  if (change.kind === 'approval' && !before && !others && !['approve', 'reject', 'forget'].includes(action)) {
     return `asked for approval${after?.verb ? ` to ${activities([after.verb])}` : ''} (${change.name})`;
   }
-  const told = PHRASES[entry.verb]?.({name, kind: change.kind, before, after})
+  const told = PHRASES[entry.verb]?.({name, kind: change.kind, before, after, action: entry.action})
       || `${PAST[action] ?? (after && !before ? 'created' : before && !after ? 'deleted' : 'changed')} ${name}`;
   return isUniform ? told : `${told}, and changed ${plural(others, 'other record')}`;
 }
@@ -110,11 +121,15 @@ export function refusal({actor, verb, code, count: times}) {
   return `${attempt}${times > 1 ? ` (${count(times)} times)` : ''}`;
 }
 
-/** What an audit entry records, with or without the content of its records. */
-export function sentence(entry) {
+/**
+ * What an audit entry records, with or without the content of its records.
+ *
+ * @param isSought selects the change to name, if the entry has several
+ */
+export function sentence(entry, isSought = () => false) {
   const {denied} = entry;
   if (denied.length > 0) {
     return `${refusal(denied[0])}${denied.length > 1 ? `, and ${plural(denied.length - 1, 'other attempt was', 'other attempts were')} refused` : ''}`;
   }
-  return `${entry.actorName ? named(entry.actor, entry.actorName) : actorOf(entry.actor)} ${phrase(entry)}`;
+  return `${entry.actorName ? named(entry.actor, entry.actorName) : actorOf(entry.actor)} ${failover(entry) || phrase(entry, isSought)}`;
 }

@@ -48,7 +48,10 @@ export const isIdle = service => Boolean(service.summary?.outOfService);
 
 export const isDegraded = service => conditionOf(service) === 'degraded';
 
+const needsAttention = service => Boolean(service.summary?.needsAttention) || service.findings.length > 0;
+
 const STATES = {
+  attention: ['need attention', needsAttention],
   findings: ['with findings', service => service.findings.length > 0],
   degraded: ['degraded', isDegraded],
   idle: ['without traffic', isIdle],
@@ -128,7 +131,10 @@ const instanceColumns = live => [
 const selection = service => [(service.role || !service.labelSelector) && `the role ${service.role || service.name}`,
   service.labelSelector && `the labels ${service.labelSelector}`].filter(Boolean).join(' and ');
 
-function verdict(service, all) {
+function verdict({service, summary}, all) {
+  if (summary.state === 'background') {
+    return html`<p>This role gets no calls, because none of its peers has an endpoint. That is normal for shard workers and jobs.</p>`;
+  }
   const instances = all.filter(each => conditionOf(each) !== 'stopped');
   const stopped = all.length - instances.length;
   const note = stopped ? html` <span class="soft">${plural(stopped, 'instance')} ${stopped === 1 ? 'was' : 'were'} stopped on purpose.</span>` : '';
@@ -190,7 +196,7 @@ function detail(parameters, live) {
   return html`
     ${title}
     ${problem}
-    ${verdict(service, instances)}
+    ${verdict(found, instances)}
     <div class="columns">
       <section>
         <dl>

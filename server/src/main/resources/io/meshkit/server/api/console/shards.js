@@ -4,7 +4,7 @@ import {html} from './lit-html.js';
 import {count, plural} from './format.js';
 import {Live} from './live.js';
 import {CellMap} from './map.js';
-import {accessEnded, heading, linkTo, mapSection} from './parts.js';
+import {accessEnded, choice, heading, linkTo, mapSection} from './parts.js';
 import {plansAnswers, plansSection} from './plans.js';
 import {seesAll} from './rights.js';
 import {rows} from './rows.js';
@@ -123,13 +123,10 @@ const columns = [
   {title: 'Epoch', class: 'number wide', cell: shard => count(shard.epoch)},
 ];
 
-const filters = ({q = '', namespace = '', state = '', owner = ''}, {namespaces, counts, all}) => html`
+const filters = ({q = '', state = '', owner = ''}, {namespaces, counts, all}) => html`
   <div class="filters" role="search">
     <input type="search" aria-label="Filter shards" placeholder="Shard, owner or worker" .value=${q} @input=${e => replace({q: e.target.value})}>
-    <select aria-label="Namespace" @change=${e => replace({namespace: e.target.value})}>
-      <option value="">All namespaces</option>
-      ${namespaces.map(each => html`<option value=${each} ?selected=${each === namespace}>${each}</option>`)}
-    </select>
+    ${choice('namespace', 'Namespace', [['', 'All namespaces'], ...namespaces.map(each => [each, each])])}
     <div class="states" role="group" aria-label="State">
       <a href=${linkWith({state: ''})} aria-current=${state ? 'false' : 'true'}>all <b>${count(all)}</b></a>
       ${Object.keys(STATES).filter(name => counts[name] || name === state).map(name => html`

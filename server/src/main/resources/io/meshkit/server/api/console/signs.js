@@ -17,7 +17,7 @@ export const CONDITIONS = {
 };
 
 /** The other states of services and endpoints use the sign of a peer's state. */
-const SIGNS = {healthy: 'alive', degraded: 'suspect', unavailable: 'left', standby: 'drained'};
+const SIGNS = {healthy: 'alive', degraded: 'suspect', unavailable: 'left', standby: 'drained', background: 'stopped'};
 
 /** A node of another release may report an unknown state or none, which must not look healthy. */
 const lookOf = state => CONDITIONS[SIGNS[state] ?? state] ?? CONDITIONS.suspect;

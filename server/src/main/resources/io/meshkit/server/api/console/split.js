@@ -33,11 +33,7 @@ export const trial = new Answer(() => (draft && !timer && isValid() && draft.sub
 
 const instances = ({endpoints, standbyEndpoints}) => `${count(endpoints)}${standbyEndpoints ? `, and ${count(standbyEndpoints)} on standby` : ''}`;
 
-const warnings = ({traffic, warnings: messages = []}) => [
-  ...traffic.filter(each => each.share > 0 && each.passiveClusterIds.length).map(each =>
-    `${percent(each.share)} of the calls go to the passive cluster ${each.passiveClusterIds.join(', ')}, because ${each.name || 'the service'} has no healthy instance in an active one.`),
-  ...messages.map(message => `Warning: ${message}`),
-].map(text => html`<p class="problem warning">${text}</p>`);
+const warnings = tried => tried.warnings.map(message => html`<p class="problem warning">Warning: ${message}</p>`);
 
 const preview = tried => html`
   ${tried.service.subsets.length === 0 ? html`<p>The split is removed. Calls are spread over all instances with the highest priority.</p>` : html`
@@ -138,8 +134,7 @@ const current = ({service, traffic}) => html`
         <tr><td>${subset.name}</td><td class="long">${[subset.meshVersion && `version ${subset.meshVersion}`, subset.labelSelector].filter(Boolean).join(', ') || 'all others'}</td>
           <td class="number">${instances(traffic[i])}</td><td class="number">${subset.weight}</td>
           <td class="number"><b>${percent(traffic[i].share)}</b></td></tr>`)}</tbody>
-    </table>`}
-  ${warnings({traffic})}`;
+    </table>`}`;
 
 /** @param saved called after a split has been applied */
 export const splitSection = (resolved, live, saved) => html`

@@ -62,7 +62,7 @@ const TABS = {
       {title: 'Namespace', cell: worker => worker.namespace},
       {title: 'Since', class: 'wide', cell: worker => since(worker.lease?.grantedAt)},
       {title: 'Waits for', class: 'wide', cell: worker => (worker.awaits ? plural(worker.awaits, 'shard') : '')},
-      {title: 'Holds', cell: worker => html`<a href=${link('workers', {tab: 'shards', q: `${worker.namespace} ${worker.nodeId}`})}>${plural(worker.holds, 'shard')}</a>`},
+      {title: 'Holds', cell: worker => html`<a href=${link('shards', {namespace: worker.namespace, owner: worker.nodeId})}>${plural(worker.holds, 'shard')}</a>`},
     ],
   },
   shards: {
