@@ -3,6 +3,8 @@ package io.omnirelay.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A dialog acts on what it has shown, and only once. {@link ConsoleChangesIT} runs these tests. */
@@ -115,21 +117,24 @@ abstract class ConsoleDialogs {
     }
 
     /** Returns the id of a plan that moves the given number of shards from the first peer to the second. */
-    private String plan(String namespace, int moves, String policy) throws Exception {
+    private String plan(String namespace, int moves) throws Exception {
         site.register(namespace + "-0", namespace, "", "");
         site.register(namespace + "-1", namespace, "", "");
         site.admin.post("/meshkit/rebalance-policies", """
-                {"rebalancePolicy": {"namespace": "%s", "mode": "manual", "owners": "peers", "planPercentMax": 50%s}}""".formatted(namespace, policy));
-        site.admin.fill(2 * moves, i -> """
+                {"rebalancePolicy": {"namespace": "%s", "mode": "manual", "owners": "peers"}}""".formatted(namespace));
+        site.admin.fill(moves, i -> """
                 {"upsertShard": {"shard": {"namespace": "%s", "shardId": "s-%d", "ownerNodeId": "%1$s-0"}}}""".formatted(namespace, i));
         site.admin.post(
-                "/meshkit/rebalance-plans", "{\"namespace\": \"" + namespace + "\", \"force\": " + (moves > 100) + "}");
+                "/meshkit/rebalance-plans",
+                IntStream.range(0, moves)
+                        .mapToObj(i -> "{\"shardId\": \"s-%d\", \"toNodeId\": \"%s-1\"}".formatted(i, namespace))
+                        .collect(Collectors.joining(",", "{\"namespace\": \"" + namespace + "\", \"moves\": [", "]}")));
         return site.field("rebalance-plans?namespace=" + namespace, "id");
     }
 
     @Test
     void impossibleMoves_areMarked_andALongPlanCanBeReadInFull() throws Exception {
-        String id = plan("carts", 105, "");
+        String id = plan("carts", 105);
         site.visit("shards?namespace=carts&plan=" + id);
         browser.press("Approve");
         browser.awaitText("105 moves. The shards begin to move");
@@ -154,7 +159,7 @@ abstract class ConsoleDialogs {
 
     @Test
     void cancellingARunningPlan_showsTheCurrentCount() throws Exception {
-        String id = plan("slowly", 8, ", \"movesPerHourMax\": 8");
+        String id = plan("slowly", 8);
         String policy = """
                 {"rebalancePolicy": {"namespace": "slowly", "mode": "manual", "owners": "peers", "movesPerHourMax": %d}}""";
         site.admin.post("/meshkit/rebalance-policies", policy.formatted(1));
