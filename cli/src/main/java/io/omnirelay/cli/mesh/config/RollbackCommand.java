@@ -5,6 +5,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ConfigVersionState;
 import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.common.Session;
@@ -135,8 +136,12 @@ public final class RollbackCommand implements Callable<Integer> {
             // A change that someone else applies in the meantime must not be overwritten.
             flags.requireUnchanged(existing.getMeta());
         }
-        long number = documents.getVersion(name, revision).getVersion().getVersion();
-        config.mesh.streams().note("the previous version is " + number + ", at revision " + revision);
+        ConfigVersion previous = documents.getVersion(name, revision).getVersion();
+        boolean isCertain = previous.getState() != ConfigVersionState.CONFIG_VERSION_STATE_UNSPECIFIED;
+        config.mesh
+                .streams()
+                .note("the previous version " + (isCertain ? "is " : "is uncertain, and may be ")
+                        + previous.getVersion() + ", at revision " + revision);
         return revision;
     }
 
