@@ -70,6 +70,16 @@ abstract class ConsoleFreshness {
         browser.awaitText("unsaved-first");
         browser.await("!document.querySelector('dialog')");
 
+        // Another tab has no unsaved text of its own.
+        browser.call(
+                "Runtime.evaluate", "{\"userGesture\":true,\"expression\":\"window.other = open(location.href), 0\"}");
+        browser.await("other.document.body?.innerText.includes('Log out')");
+        browser.eval(
+                "[...other.document.querySelectorAll('button')].find(button => button.innerText === 'Log out').click()");
+        browser.await("other.document.querySelector('dialog')?.open");
+        browser.eval("other.close()");
+        browser.call("Page.bringToFront", "{}");
+
         browser.press("Log out");
         browser.press("Discard and log out");
         browser.awaitText("Bearer token");

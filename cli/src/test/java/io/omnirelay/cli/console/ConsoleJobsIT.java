@@ -174,6 +174,7 @@ class ConsoleJobsIT {
                 viewer.edit("retries: 3\n");
                 browser.press("Save");
                 browser.confirm("Request approval", "retry more");
+                browser.press("Discard my changes");
                 viewer.open("approvals");
                 browser.awaitText("Needs 1 more approval");
                 assertThat(viewer.buttons()).containsExactly("Reject");

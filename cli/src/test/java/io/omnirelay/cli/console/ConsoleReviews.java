@@ -49,6 +49,10 @@ abstract class ConsoleReviews {
             browser.awaitText("It goes to the instances tier=canary, and then to 10 %");
             assertThat(Accessibility.faults(browser)).isEmpty();
             browser.confirm("Request approval", "carefully");
+            browser.press("Log out");
+            browser.awaitText("You have unsaved text");
+            browser.press("Cancel");
+            browser.press("Discard my changes");
         }
 
         site.visit("approvals?q=shop");
@@ -69,7 +73,7 @@ abstract class ConsoleReviews {
         browser.press("Widen");
         browser.awaitText("That is the present plan");
         browser.type("steps", "10, 50");
-        browser.awaitText("Its new plan: It goes to the instances tier=canary, and then to 10 and 50 %");
+        browser.awaitText("After: It goes to the instances tier=canary, and then to 10 and 50 %");
         browser.confirm("Widen", "it works");
         assertThat(site.read("config/shop")).contains("[10,50]", "canary");
         browser.act("Abort", "a password");
@@ -83,6 +87,36 @@ abstract class ConsoleReviews {
         browser.awaitText("The content of version 2 was purged");
         site.awaitGone("hunter2");
         Await.until(() -> !site.read("audit?kind=approval").contains("hunter2"));
+    }
+
+    @Test
+    void requestedText_leavesTheEditorOnceItIsApplied_andARejectedOneCanBePurged() throws Exception {
+        site.store("asked", "first");
+        site.run("mesh policies put asked --rpc PutConfig --config asked --require-approvals 1");
+        String token = site.grant("asker", "--as operator --config asked");
+        try (Viewer viewer = site.logIn(token)) {
+            viewer.open("config?name=asked");
+            viewer.edit("hunter3-");
+            request("Save");
+            site.run("mesh approvals reject " + site.field("approvals?requester=asker", "id") + " --yes");
+            browser.press("Discard my changes");
+
+            viewer.edit("released-");
+            request("Release step by step");
+            String id = site.field("approvals?requester=asker", "id");
+            site.run("mesh approvals approve " + id + " --yes");
+            // As another tab would.
+            browser.eval("import(new URL('console/api.js', location)).then(api => api.post('meshkit/approvals/" + id
+                    + ":apply', {}))");
+            browser.act("Abort", "it is wrong");
+            browser.await("document.querySelector('.CodeMirror')?.CodeMirror.getValue() === 'first'");
+        }
+
+        assertThat(site.read("audit?kind=approval")).contains("hunter3");
+        site.run("mesh policies delete asked --yes");
+        site.visit("config?name=asked");
+        browser.act("Purge all earlier content", "a password");
+        Await.until(() -> !site.read("audit?kind=approval").contains("hunter3"));
     }
 
     private void request(String label) throws InterruptedException {

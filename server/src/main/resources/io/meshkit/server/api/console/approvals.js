@@ -6,6 +6,7 @@ import {activity, inWords} from './activities.js';
 import {Answer} from './answer.js';
 import {post} from './api.js';
 import {changedRecords} from './change.js';
+import {dropDraftOf} from './drafts.js';
 import {clock, person, plural} from './format.js';
 import {heading, linkTo} from './parts.js';
 import {rejection, reviewsPath} from './requests.js';
@@ -46,6 +47,7 @@ async function apply(id) {
   redraw();
   const result = (await sending)?.result;
   if (result) {
+    dropDraftOf(id);
     announce(`Applied ${id}: ${result.changed ? `revision ${result.revision}` : 'nothing changed'}`);
   }
   reviews.fetch();

@@ -93,7 +93,7 @@ const ofDocument = ({name, rejected, current}) => item('left', linkTo('config', 
 const isRecent = (time, days) => Date.now() - Date.parse(time) < days * DAY_MS;
 
 const ofAbort = ({name, release}) => item('suspect', linkTo('config', {name}, `The release of ${name}`), abortOf(release),
-    `Open it, and correct version ${count(release.candidate.version)} before it is released again.`);
+    'Open it, and find the cause before the next release.');
 
 const ofRejection = rejected => item('stopped', '', rejection(rejected), linkTo('approvals', {}, 'See your requests.'));
 

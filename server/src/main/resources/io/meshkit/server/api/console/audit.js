@@ -174,7 +174,7 @@ export default {
         ${menu('verb', 'Any action', choicesOf([...new Set([...CHANGES, parameters.verb || CHANGES[0]])]))}
         ${text('Ticket', parameters.ticket, ticket => ({ticket}))}
         ${menu('time', 'Any time', Object.entries(SINCE).map(([key, [, title]]) => [key, title]), {first: '', last: ''})}
-        ${day('first', 'First day')}${day('last', 'Last day')}
+        <div class="actions">${day('first', 'First day')}${day('last', 'Last day')}</div>
         ${seesAllHistory() ? menu('outcome', 'Any outcome', [['applied', 'Applied'], ['denied', 'Refused']]) : ''}
       </div>
       ${list.problem ? html`<p class="problem" role="alert">${list.problem.message}</p>` : ''}

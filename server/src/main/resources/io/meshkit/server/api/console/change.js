@@ -54,7 +54,7 @@ function releaseStep(before, after) {
   if (isReleasing(after)) {
     const isNewPlan = describePlan(release) !== describePlan(before.release);
     const step = release.percentage ? `The release of ${version} is at ${release.percentage} %.` : `The release of ${version} is at its first step.`;
-    return [isNewPlan ? `${step} Its old plan: ${describePlan(before.release)} Its new plan: ${describePlan(release)}` : step, after, candidateOf(after)];
+    return [isNewPlan ? html`${step}<br><b>Before:</b> ${describePlan(before.release)}<br><b>After:</b> ${describePlan(release)}` : step, after, candidateOf(after)];
   }
   if (isReleasing(before) && release?.state === 'aborted') {
     return [`The release of ${version} is aborted, and its instances return to version ${count(after.meta.version)}.`, candidateOf(before), after];

@@ -7,12 +7,12 @@ import {may} from './api.js';
 import {appliedVersions} from './applied.js';
 import {currentRevision, EXTENSIONS, formatOf, isReleasing, pathOf, textOf} from './content.js';
 import {merge, textDiff} from './diff.js';
-import {draftOf, drafts, isEdited} from './drafts.js';
+import {draftOf, drafts, isEdited, isRequested} from './drafts.js';
 import {author, count} from './format.js';
 import {noAccess} from './parts.js';
 import {abortOf, planning, releasing} from './release.js';
 import {openRequest, openRequests, recordsOf, rejection, reviewsPath} from './requests.js';
-import {canOn, hasView, mightOn, namesFor} from './rights.js';
+import {canOn, hasView, isMe, mightOn, namesFor} from './rights.js';
 import {announce, link, place, redraw, redrawNow} from './shell.js';
 import {earlierVersion, ifMatch, put, versionList} from './versions.js';
 
@@ -87,8 +87,8 @@ function publishing(draft, key) {
       drafts.delete(key);
       after(answer);
     },
-    requested() {
-      Object.assign(drafts.get(key) ?? {}, {requestedText: text});
+    requested({result}) {
+      Object.assign(drafts.get(key) ?? {}, {request: {id: result.approvalId, text}});
       requested();
     },
   };
@@ -153,6 +153,14 @@ function dropPurgedText(key, current) {
     if (isEdited(draft)) {
       announce(`The version that you were editing was purged. Your changes ${merged ? 'were applied to the current version' : 'touched its content, and were discarded'}.`);
     }
+  }
+}
+
+/** The viewer may have applied the request in another tab. */
+function dropAppliedText(key) {
+  const draft = drafts.get(key);
+  if (draft && isRequested(draft) && history.look()?.versions.some(each => each.revision > draft.base?.meta.modRevision && isMe(each.updatedBy))) {
+    drafts.delete(key);
   }
 }
 
@@ -229,6 +237,7 @@ export function documentPage({name = '', revision = ''}) {
   }
   const isMissing = latest.problem?.status === 404;
   if (current || isMissing) {
+    dropAppliedText(name);
     dropPurgedText(name, current);
   }
   let content = '';
@@ -247,7 +256,7 @@ export function documentPage({name = '', revision = ''}) {
     ${current?.release?.state === 'aborted' ? html`<p class="problem">The release of version ${count(current.release.candidate.version)} ${abortOf(current.release)}</p>` : ''}
     ${ownRequests(name, current)}
     ${current ? appliedVersions(status) : ''}
-    <div class="split document"><div class="main">${content}</div>${name && hasHistory(name) ? versionList(history, revision, current) : ''}</div>`;
+    <div class="split document"><div class="main">${content}</div>${name && hasHistory(name) ? versionList(name, history, revision, current) : ''}</div>`;
 }
 
 /** The editor owns its part of the page, so it is updated after the templates are drawn. */

@@ -2,6 +2,7 @@
 
 import {activities, wordsOfVerb} from './activities.js';
 import {count, named, plural, who} from './format.js';
+import {recordsOf} from './requests.js';
 
 const NOUNS = {access_end: 'the access of', config: 'config document', config_purge: 'config document', leadership: 'lock', binding: 'role binding', approval: 'approval request', namespace_quota: 'quota'};
 
@@ -53,7 +54,7 @@ const PHRASES = {
   AssignShard: ({name, after}) => `assigned ${name}${after?.ownerNodeId ? ` to ${after.ownerNodeId}` : ''}`,
   BalanceShards: ({name, kind}) => kind === 'shard' && `rebalanced ${name}`,
   Campaign: ({name, before, after}) => (after?.leaderId && after.leaderId !== before?.leaderId ? `acquired ${name} for ${after.leaderId}` : `asked for ${name}`),
-  ReleaseConfig: ({name}) => `planned a release of ${name}`,
+  ReleaseConfig: ({name, before}) => `${!before ? 'planned a' : before.release?.state === 'running' ? 'changed the plan of the' : 'started a'} release of ${name}`,
   AdvanceConfigRelease: ({name}) => `updated the steps and instances of the release of ${name}`,
   PromoteConfig: ({name}) => `promoted the candidate of ${name}`,
   AbortConfigRelease: ({name}) => `aborted the release of ${name}`,
@@ -105,7 +106,7 @@ function phrase(entry, isSought) {
   const name = `${nounOf(change.kind)} ${change.name}${others && isUniform ? ` and ${count(others)} more` : ''}`;
   // A change that needs approval creates only the request.
   if (change.kind === 'approval' && !before && !others && !['approve', 'reject', 'forget'].includes(action)) {
-    return `asked for approval${after?.verb ? ` to ${activities([after.verb])}` : ''} (${change.name})`;
+    return `asked for approval${after?.verb ? ` to ${activities([after.verb])}` : ''} (${[change.name, ...after ? recordsOf(after).slice(0, 3) : []].join(', ')})`;
   }
   const told = PHRASES[entry.verb]?.({name, kind: change.kind, before, after, action: entry.action})
       || `${PAST[action] ?? (after && !before ? 'created' : before && !after ? 'deleted' : 'changed')} ${name}`;

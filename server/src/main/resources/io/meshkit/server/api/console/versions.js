@@ -40,25 +40,40 @@ const rollback = (old, current, isWithdrawn) => ({
   command: ['mesh', 'config', 'rollback', old.name, '--to', String(old.meta.modRevision), ...(isWithdrawn ? ['--allow-withdrawn'] : []), ...ifMatch(current)],
 });
 
+const BEYOND_REACH = html`<p><b>Change the secret itself too.</b> A purge does not reach backups, exports or the files of instances.</p>`;
+
 function purgePreview({configPurge: {revisions}}, versions) {
   const numbers = versions.filter(each => !each.purged && !each.deleted && revisions.some(({first, last}) => first <= each.revision && each.revision <= last))
       .map(each => count(each.version));
   return html`
     <p>The content of this version is removed for good, and so is that of every version that has the same${numbers.length > 1 ? `: ${numbers.join(', ')}` : ''}.
       The registry refuses that content from then on.</p>
-    <p>Versions that differ in any byte stay, even if they have the same secret. Backups, exports and the files of instances are not reached.</p>`;
+    <p>Versions that differ in any byte stay, even if they have the same secret.</p>
+    ${BEYOND_REACH}`;
 }
 
+const purging = name => ({verb: 'PurgeConfig', on: {name}, needsReason: true, path: `${pathOf(name)}:purge`, done: 'begun'});
+
+/** This also reaches a secret that was only in a rejected request. */
+const purgeAll = (name, current) => ({
+  ...purging(name),
+  label: 'Purge all earlier content',
+  title: `Purge all earlier content of ${name}`,
+  subject: current?.meta.modRevision,
+  body: {all: true},
+  preview: () => html`
+    <p>The content of ${current ? `every version that differs from version ${count(current.meta.version)}` : 'every version'} is removed for good, and so is that of
+      the document's past approval requests. You can no longer roll back to those versions, and the registry refuses their content from then on.</p>
+    ${BEYOND_REACH}`,
+  command: ['mesh', 'config', 'purge', name, '--all'],
+});
+
 const purge = (old, versions) => ({
-  verb: 'PurgeConfig',
-  on: {name: old.name},
+  ...purging(old.name),
   label: 'Purge',
   title: `Purge version ${old.meta.version} of ${old.name}`,
-  needsReason: true,
-  path: `${pathOf(old.name)}:purge`,
   body: {revisions: [old.meta.modRevision]},
   preview: tried => purgePreview(tried, versions),
-  done: 'begun',
   command: ['mesh', 'config', 'purge', old.name, '--revisions', String(old.meta.modRevision)],
 });
 
@@ -101,7 +116,7 @@ export function earlierVersion(current, answer, history, hooks) {
 }
 
 /** @param revision of the version that is shown, unless that is the current one */
-export const versionList = (history, revision, current) => html`
+export const versionList = (name, history, revision, current) => html`
   <aside class="side" aria-labelledby="versions">
     <h2 id="versions">History</h2>
     ${history.problem ? html`<p class="soft">${history.problem.message}</p>` : ''}
@@ -112,4 +127,5 @@ export const versionList = (history, revision, current) => html`
         ${each.state === 'undone' ? html`<span class="tag">undone</span>` : RELEASE_STATES[each.releaseState] ? html`<span class="tag">${RELEASE_STATES[each.releaseState]}</span>` : ''}
         <span class="soft" title=${clock(each.updatedAt)}>${author(each)}, ${ago(each.updatedAt)}</span>
         ${each.reason ? html`<br>${each.reason}` : ''}${each.changeTicket ? html` <span class="tag">${each.changeTicket}</span>` : ''}</li>`)}</ul>
+    ${history.value?.versions.length && !isReleasing(current) ? html`<p>${button({...purgeAll(name, current), after: () => history.fetch()})}</p>` : ''}
   </aside>`;
