@@ -87,7 +87,7 @@ public final class LoginCommand implements Callable<Integer> {
 
     @Option(
             names = "--same-account",
-            description = "Accept an account that has logged out here without being asked to confirm it.")
+            description = "Accept an account that has logged out here without a confirmation.")
     boolean sameAccount;
 
     public LoginCommand(Streams streams) {
@@ -196,7 +196,7 @@ public final class LoginCommand implements Callable<Integer> {
             throw RegistryException.of(
                     ErrorCode.UNAUTHENTICATED,
                     "the provider has signed in " + account
-                            + ", who has logged out here, and does not say whether it has asked for a password",
+                            + ", who has logged out here, and does not say whether it has required a password",
                     "If you are someone else, sign in again in a private window. If that is your account, add --same-account.");
         }
         return tokens;

@@ -11,6 +11,7 @@ import io.meshkit.domain.rows.JournalSummaries;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rpc.AuditActions;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
@@ -79,7 +80,9 @@ public final class Journal {
                 .setActorName(context.caller().credential().getDisplayName())
                 .addAllDenied(context.denials())
                 .addAllPurgedEntries(context.purgedEntries());
-        AuditActions.of(context).ifPresent(tail::setAction);
+        if (context.featureLevel() >= FeatureLevel.AUDIT_ACTIONS && !options.getRequestApproval()) {
+            AuditActions.of(context.command()).ifPresent(tail::setAction);
+        }
         if (origin != null) {
             tail.setOrigin(origin);
         }

@@ -1,5 +1,6 @@
-package io.meshkit.domain.kernel;
+package io.meshkit.domain.rpc;
 
+import com.google.protobuf.Message;
 import io.meshkit.v1.AuditAction;
 import io.meshkit.v1.EndConfigReleaseRequest;
 import io.meshkit.v1.PutConfigRequest;
@@ -9,16 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Tells what a command is for, where the name of its RPC does not. */
-final class AuditActions {
+public final class AuditActions {
     private AuditActions() {}
 
-    static Optional<AuditAction> of(CommandContext context) {
-        if (context.featureLevel() < FeatureLevel.AUDIT_ACTIONS
-                || context.options().getRequestApproval()) {
-            return Optional.empty();
-        }
+    public static Optional<AuditAction> of(Message command) {
         return Optional.ofNullable(
-                switch (context.command()) {
+                switch (command) {
                     case PutConfigRequest put when put.getFromRevision() > 0 -> AuditAction.AUDIT_ACTION_ROLLBACK;
                     case EndConfigReleaseRequest end ->
                         end.getPromotes() ? AuditAction.AUDIT_ACTION_PROMOTION : AuditAction.AUDIT_ACTION_ABORT;
