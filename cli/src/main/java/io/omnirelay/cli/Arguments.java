@@ -67,7 +67,7 @@ final class Arguments {
         if (depth == path.size()) {
             return withHelpOption(path);
         }
-        // The next word is unknown. With --help, picocli would ignore it instead of reporting it.
+        // The next word is unknown, and is reported.
         List<String> arguments = new ArrayList<>(args);
         if (helpIndex <= depth) {
             arguments.remove(helpIndex);

@@ -86,6 +86,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         })
 public final class Main implements HelpPageWriter {
     private static final int USAGE_WIDTH = 100;
+    private static final int OPTION_REPEATS_MAX = 2_000;
 
     private static final String DEBUG_HINT = "Set OMNIRELAY_DEBUG=1 to see the stack trace.";
 
@@ -212,7 +213,9 @@ public final class Main implements HelpPageWriter {
     private static int execute(CommandLine root, List<String> arguments, Streams streams) {
         String[] args = arguments.toArray(String[]::new);
         try {
+            refuseEndlessLists(root, arguments);
             ParseResult parseResult = root.parseArgs(args);
+            refuseUnknownSubcommand(parseResult);
             checkBeforeRunning(parseResult, streams);
             return new CommandLine.RunLast().execute(parseResult);
         } catch (ParameterException e) {
@@ -220,6 +223,31 @@ public final class Main implements HelpPageWriter {
         } catch (ExecutionException e) {
             Exception failure = e.getCause() instanceof Exception cause ? cause : e;
             return printFailure(failure, e.getCommandLine().getCommandSpec(), isJson(arguments), streams);
+        }
+    }
+
+    /** The parser's time grows with the square of the options, and no request has room for so many. */
+    private static void refuseEndlessLists(CommandLine root, List<String> arguments) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (String argument : Arguments.beforeSeparator(arguments)) {
+            String option = argument.split("=", 2)[0];
+            if (option.startsWith("--") && counts.merge(option, 1, Integer::sum) > OPTION_REPEATS_MAX) {
+                throw new ParameterException(
+                        root,
+                        option + " is given more than " + OPTION_REPEATS_MAX + " times, which no request can hold");
+            }
+        }
+    }
+
+    /** With --help, picocli ignores what it does not know, and would show the help of the parent. */
+    private static void refuseUnknownSubcommand(ParseResult parseResult) {
+        for (CommandLine command : parseResult.asCommandLineList()) {
+            List<String> unmatched = command.getUnmatchedArguments();
+            if (!command.getSubcommands().isEmpty()
+                    && !unmatched.isEmpty()
+                    && !unmatched.getFirst().startsWith("-")) {
+                throw new UnmatchedArgumentException(command, unmatched);
+            }
         }
     }
 

@@ -3,6 +3,8 @@ package io.omnirelay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +62,7 @@ class CommandGuessTest {
         "mesh access revoke alice, mesh access end alice",
         "access revoke alice --yes, mesh access end alice --yes",
         "token revoke t-1, mesh access tokens delete t-1",
+        "mesh config prge --help, mesh config purge --help",
         "mesh doctor, doctor",
         "lock a -- sleep 1, mesh lock a -- sleep 1",
         "whoami, mesh whoami",
@@ -87,5 +90,16 @@ class CommandGuessTest {
         assertThat(new Cli(directory).run("xylophone").err())
                 .contains("omnirelay --help")
                 .doesNotContain("Did you mean");
+    }
+
+    @Test
+    void endlessListOfOptions_isRefusedBeforeItIsParsed() {
+        Stream<String> instances = IntStream.range(0, 20_000).mapToObj(i -> "--instance=i" + i);
+        Cli.Result result = new Cli(directory)
+                .run(Stream.concat(Stream.of("mesh", "config", "release", "shop"), instances)
+                        .toArray(String[]::new));
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("--instance is given more than 2000 times");
     }
 }

@@ -9,6 +9,7 @@ import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.transport.json.WellKnownReader;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +25,7 @@ public final class RegistryClock {
     /** A clock offset above this is reported to the user. */
     private static final Duration OFFSET_WARNING_THRESHOLD = Duration.ofSeconds(30);
 
-    private static final String DURATION_PATTERN = "\\d+[a-z]+";
+    private static final String DURATION_PATTERN = "[\\d.]+[a-z][\\d.a-z]*";
 
     private final Session session;
     private final Streams streams;
@@ -85,7 +86,7 @@ public final class RegistryClock {
 
     private static Timestamp parseAbsolute(String option, String text, String directionText) {
         try {
-            Instant time = Instant.parse(text);
+            Instant time = Instant.parse(WellKnownReader.withStandardOffset(text));
             return Timestamp.newBuilder()
                     .setSeconds(time.getEpochSecond())
                     .setNanos(time.getNano())

@@ -2,6 +2,7 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.json.WellKnownReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -43,7 +44,7 @@ final class RollingFlags {
      */
     Instant runStartTime(Instant now) {
         try {
-            return since == null ? now : Instant.parse(since);
+            return since == null ? now : Instant.parse(WellKnownReader.withStandardOffset(since));
         } catch (DateTimeParseException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,

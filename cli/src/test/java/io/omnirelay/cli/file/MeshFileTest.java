@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.Service;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -44,6 +45,14 @@ class MeshFileTest {
                 .hasMessageContaining("clusters[0].owners[0]")
                 .hasMessageContaining("clusters[0].meta.labels.team")
                 .hasMessageContaining("clusters[0].meta.annotations.runbook");
+    }
+
+    @Test
+    void descriptionInABlock_losesItsLastLineBreak() {
+        List<Message> records =
+                records(HEAD + "services:\n  - name: s\n    description: >\n      Takes\n      orders.\n");
+
+        assertThat(((Service) records.getFirst()).getDescription()).isEqualTo("Takes orders.");
     }
 
     @Test

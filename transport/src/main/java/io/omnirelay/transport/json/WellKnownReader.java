@@ -12,6 +12,8 @@ import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.FieldMaskUtil;
 import com.google.protobuf.util.Timestamps;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.text.ParseException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,8 +27,9 @@ import tools.jackson.core.JsonToken;
  * <p>An invalid value throws an IllegalArgumentException whose message is meant to follow the field's name.
  */
 public final class WellKnownReader {
-    private static final Pattern DURATION_PART = Pattern.compile("(\\d+)(ms|s|m|h|d)");
-    private static final Pattern DURATION_WITH_UNITS = Pattern.compile("(\\d+(ms|s|m|h|d))++");
+    private static final Pattern DURATION_PART = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
+    private static final Pattern DURATION_WITH_UNITS = Pattern.compile("(?:" + DURATION_PART + ")++");
+    private static final Pattern COMPACT_OFFSET = Pattern.compile("([+-]\\d\\d)(\\d\\d)$");
 
     private WellKnownReader() {}
 
@@ -55,7 +58,7 @@ public final class WellKnownReader {
         switch (kind) {
             case TIMESTAMP -> {
                 try {
-                    builder.mergeFrom(convert(Timestamps.parse(text), builder));
+                    builder.mergeFrom(convert(Timestamps.parse(withStandardOffset(text)), builder));
                 } catch (ParseException e) {
                     throw new IllegalArgumentException("must be a time such as 2026-01-31T12:00:00Z", e);
                 }
@@ -70,7 +73,12 @@ public final class WellKnownReader {
         }
     }
 
-    /** Parses a duration in proto3 JSON form ({@code 1.5s}), or with units such as 250ms, 5m, 1h30m or 2d. */
+    /** Returns the time as RFC 3339 has it, if its offset is written as {@code +0530}, which {@code date +%z} prints. */
+    public static String withStandardOffset(String time) {
+        return COMPACT_OFFSET.matcher(time).replaceFirst("$1:$2");
+    }
+
+    /** Parses a duration in proto3 JSON form ({@code 1.5s}), or with units such as 250ms, 1.5h, 1h30m or 2d. */
     public static Duration duration(String text) {
         try {
             if (!DURATION_WITH_UNITS.matcher(text).matches()) {
@@ -79,16 +87,18 @@ public final class WellKnownReader {
             Duration sum = Duration.getDefaultInstance();
             Matcher part = DURATION_PART.matcher(text);
             while (part.find()) {
-                long number = Long.parseLong(part.group(1));
+                long unitMs = switch (part.group(2)) {
+                    case "ms" -> 1;
+                    case "s" -> 1_000;
+                    case "m" -> 60_000;
+                    case "h" -> 3_600_000;
+                    default -> 86_400_000;
+                };
+                BigDecimal seconds = new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unitMs, 3));
                 sum = Durations.add(
                         sum,
-                        switch (part.group(2)) {
-                            case "ms" -> Durations.fromMillis(number);
-                            case "s" -> Durations.fromSeconds(number);
-                            case "m" -> Durations.fromMinutes(number);
-                            case "h" -> Durations.fromHours(number);
-                            default -> Durations.fromDays(number);
-                        });
+                        Durations.parse(
+                                seconds.setScale(9, RoundingMode.HALF_UP).toPlainString() + "s"));
             }
             return Durations.checkValid(sum);
         } catch (ParseException | IllegalArgumentException | ArithmeticException e) {

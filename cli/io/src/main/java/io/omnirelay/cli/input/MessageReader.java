@@ -172,7 +172,9 @@ public final class MessageReader {
         String text = scalar.getValue();
         try {
             return switch (field.getJavaType()) {
-                case STRING -> text;
+                // A YAML block ends in a line break, which is no part of a description.
+                case STRING ->
+                    field.getName().equals("description") && text.endsWith("\n") ? text.stripTrailing() : text;
                 case INT -> parseDecimal(text).intValueExact();
                 case LONG -> parseDecimal(text).longValueExact();
                 case DOUBLE -> Double.valueOf(text);
@@ -216,7 +218,7 @@ public final class MessageReader {
         }
         try {
             if (type.equals(Timestamp.getDescriptor().getFullName())) {
-                return Timestamps.parse(text(node));
+                return Timestamps.parse(WellKnownReader.withStandardOffset(text(node)));
             }
             if (type.equals(Duration.getDescriptor().getFullName())) {
                 return WellKnownReader.duration(text(node));

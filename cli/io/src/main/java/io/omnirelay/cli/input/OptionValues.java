@@ -1,6 +1,7 @@
 package io.omnirelay.cli.input;
 
 import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.json.WellKnownReader;
 import java.time.Duration;
 
 /** Parses the values of options, and reports invalid ones. */
@@ -8,33 +9,43 @@ public final class OptionValues {
     /** Longer than any duration that the registry accepts, and short enough for a clock that counts nanoseconds. */
     private static final Duration DURATION_MAX = Duration.ofDays(10_000);
 
+    private static final String DURATION_EXAMPLES = "a duration such as 500ms, 10s, 2m, 12h or 30d";
+
     private OptionValues() {}
 
-    /** Parses a positive duration such as {@code 500ms}, {@code 2m} or {@code 30d}. A bare number means seconds. */
+    /** Parses a positive duration such as {@code 500ms}, {@code 1h30m} or {@code 1.5d}. A bare number means seconds. */
     public static Duration duration(String option, String text) {
-        java.util.regex.Matcher matcher =
-                java.util.regex.Pattern.compile("(\\d{1,9})(ms|s|m|h|d)?").matcher(text);
-        if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-            throw invalid(option, text, "a duration such as 500ms, 10s, 2m, 12h or 30d");
-        }
-        long number = Long.parseLong(matcher.group(1));
-        String unit = matcher.group(2) == null ? "s" : matcher.group(2);
-        Duration duration = switch (unit) {
-            case "ms" -> Duration.ofMillis(number);
-            case "m" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            case "d" -> Duration.ofDays(number);
-            default -> Duration.ofSeconds(number);
-        };
-        if (duration.compareTo(DURATION_MAX) > 0) {
-            throw invalid(option, text, "at most " + DURATION_MAX.toDays() + "d");
+        Duration duration = durationOrZero(option, text);
+        if (duration.toMillis() == 0) {
+            throw invalid(option, text, DURATION_EXAMPLES);
         }
         return duration;
     }
 
     /** As {@link #duration}, but zero is allowed. */
     public static Duration durationOrZero(String option, String text) {
-        return text.matches("0+(ms|s|m|h|d)?") ? Duration.ZERO : duration(option, text);
+        Duration duration;
+        try {
+            var parsed = WellKnownReader.duration(text.matches("[\\d.]+") ? text + "s" : text);
+            duration = Duration.ofSeconds(parsed.getSeconds(), parsed.getNanos());
+        } catch (IllegalArgumentException e) {
+            throw invalid(option, text, DURATION_EXAMPLES);
+        }
+        if (duration.isNegative()) {
+            throw invalid(option, text, DURATION_EXAMPLES);
+        }
+        if (duration.compareTo(DURATION_MAX) > 0) {
+            throw invalid(option, text, "at most " + DURATION_MAX.toDays() + "d");
+        }
+        return duration;
+    }
+
+    /** Parses a whole percentage, with or without its sign. */
+    public static int percentage(String option, String text) {
+        if (!text.matches("\\d{1,9}%?")) {
+            throw invalid(option, text, "a whole percentage such as 25 or 25%");
+        }
+        return Integer.parseInt(text.replace("%", ""));
     }
 
     /**

@@ -31,6 +31,9 @@ final class JsonPathQuery {
     private static final Pattern MISREAD =
             Pattern.compile("^[^\\[]*\\\\\\.|][^\\[]*\\\\\\.|\\[(\\d+:-\\d+|-\\d+:\\d+|-?\\d*:-?\\d*:\\d+)]");
 
+    /** In kubectl, a filter may begin with a dot instead of {@code @.}. */
+    private static final Pattern FILTER_WITHOUT_AT = Pattern.compile("\\[\\?\\(\\s*(?=\\.)");
+
     private final String expression;
     private final JsonPath path;
 
@@ -49,7 +52,10 @@ final class JsonPathQuery {
                     + " with bounds of one sign");
         }
         try {
-            path = JsonPath.compile("$" + expression.replaceFirst("^[$@]?(\\.$)?", ""));
+            path = JsonPath.compile("$"
+                    + FILTER_WITHOUT_AT
+                            .matcher(expression.replaceFirst("^[$@]?(\\.$)?", ""))
+                            .replaceAll("$0@"));
         } catch (JsonPathException e) {
             throw new IllegalArgumentException(expression + " is not a valid path: " + e.getMessage(), e);
         }

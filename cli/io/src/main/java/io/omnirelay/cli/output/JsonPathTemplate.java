@@ -64,9 +64,9 @@ public final class JsonPathTemplate {
                 openBlocks.element().add(new Text(token.group(2)));
             } else if (action.equals("end") && openBlocks.size() > 1) {
                 openBlocks.pop();
-            } else if (action.startsWith("range ")) {
+            } else if (action.matches("(?s)range[\\s.$@\\[].*")) {
                 Range range =
-                        new Range(select(action.substring("range ".length()).strip()), new ArrayList<>());
+                        new Range(select(action.substring("range".length()).strip()), new ArrayList<>());
                 openBlocks.element().add(range);
                 openBlocks.push(range.body());
                 if (openBlocks.size() > RANGE_DEPTH_MAX + 1) {

@@ -31,6 +31,8 @@ class JsonPathTemplateTest {
                     {.peers[*].tags}                                  | ["x","y"] ["z"] []
                     {.peers[?(@.ok)].id}                              | a b
                     {.peers[?(@.ok==true)].id}                        | a
+                    {.peers[?(.role=="db")].id}                       | c
+                    {range.peers[*]}{.id}{end}                        | abc
                     {.peers[?(@.n>1)].id}                             | b c
                     {.peers[?(@.rev>"10")].id}                        | a b
                     {.peers[?(@.id <= @.role)].id}                    | a c

@@ -23,7 +23,7 @@ final class PlanFlags {
             description =
                     "The share of the instances in each step, such as 5,25,100. After 100, the candidate is promoted."
                             + " After any other last step, the release waits for you.")
-    List<Integer> percentages = new ArrayList<>();
+    List<String> percentages = new ArrayList<>();
 
     @Option(
             names = "--instance",
@@ -81,7 +81,8 @@ final class PlanFlags {
             plan.clearLabels().putAllLabels(labels);
         }
         if (!percentages.isEmpty()) {
-            plan.clearPercentages().addAllPercentages(percentages);
+            plan.clearPercentages();
+            percentages.forEach(step -> plan.addPercentages(OptionValues.percentage("--steps", step)));
         }
         if (wait != null) {
             plan.setWait(RegistryException.millis(

@@ -274,6 +274,14 @@ class ServerConfigTest {
     }
 
     @Test
+    void load_mergeKey_isApplied() throws Exception {
+        ServerConfig config = load(ConfigFiles.MINIMAL.replace(
+                "{node: node-1, host: 127.0.0.1}", "{<<: {host: 127.0.0.9, node: other}, node: node-1}"));
+
+        assertThat(config.members()).singleElement().asString().contains("node-1", "127.0.0.9");
+    }
+
+    @Test
     void load_brokenYaml_isRefused() throws Exception {
         assertThat(failure("cluster: {id: [", Map.of(), List.of()).problems())
                 .anyMatch(problem -> problem.startsWith("registry.yaml: not YAML: line 1, column "));

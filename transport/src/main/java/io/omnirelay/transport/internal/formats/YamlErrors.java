@@ -40,6 +40,9 @@ public final class YamlErrors {
         if (problem.startsWith("found undefined alias")) {
             return UNDEFINED_ALIAS;
         }
+        if (problem.startsWith("found character '@'")) {
+            return "found character '@' that cannot start any token; fill in the placeholder, or put the value in quotes";
+        }
         return problem.contains(" escape ")
                 ? "invalid escape sequence; use single quotes, or write a backslash as \\\\"
                 : TextLimits.abbreviate(problem).replaceAll("\\R", " ");

@@ -28,13 +28,15 @@ public final class YamlReader {
     private YamlReader() {}
 
     /**
-     * Parses one document into SnakeYAML nodes, which include their positions.
+     * Parses one document into SnakeYAML nodes, which include their positions. Merge keys are applied.
      *
      * @throws ExceededException if the text exceeds one of the {@link TextLimits}
      */
     public static @Nullable Node readNodes(String text) {
         checkLimits(text);
-        return new Yaml(new LoaderOptions()).compose(new StringReader(text));
+        LoaderOptions options = options();
+        options.setMergeOnCompose(true);
+        return new Yaml(options).compose(new StringReader(text));
     }
 
     /**
