@@ -78,20 +78,20 @@ final class Lineage {
         ConfigDocument config = version.config();
         if (config == null) {
             RecordMeta removed = Objects.requireNonNull(removedVersions.get(position));
-            return List.of(newestUpTo(removed.getModRevision(), removed));
+            return List.of(newestUpTo(removed.getModRevision(), removed, position));
         }
         RecordMeta meta = config.getMeta();
         long previous = meta.getRestoredFromRevision() > 0
                 ? meta.getRestoredFromRevision()
                 : version.summary().getPreviousRevision();
         if (previous > 0) {
-            return List.of(newestUpTo(Math.min(previous, meta.getModRevision() - 1), meta));
+            return List.of(newestUpTo(Math.min(previous, meta.getModRevision() - 1), meta, position));
         }
         List<Long> byNumber = findByNumber(meta);
         if (isComplete && !byNumber.isEmpty()) {
             return byNumber;
         }
-        long older = newestUpTo(meta.getModRevision() - 1, meta);
+        long older = newestUpTo(meta.getModRevision() - 1, meta, position);
         return isDeletion(older)
                 ? List.of(older)
                 : Stream.concat(byNumber.stream(), Stream.of(older, UNKNOWN)).toList();
@@ -114,13 +114,17 @@ final class Lineage {
         return List.copyOf(found);
     }
 
-    /** Returns what was in effect at the revision: a version of the same record, or else the deletion of an earlier one. */
-    private long newestUpTo(long revision, RecordMeta record) {
+    /**
+     * Returns what was in effect at the revision: a version of the same record, or else the deletion of an earlier one.
+     *
+     * @param later the position that follows it. The result is always below that, so that the search ends.
+     */
+    private long newestUpTo(long revision, RecordMeta record, long later) {
         Optional<Long> version = versionsUpTo(revision, record)
                 .filter(entry -> ConfigReleases.wasCurrent(entry.getValue().summary()))
                 .map(Map.Entry::getKey)
                 .findFirst();
-        return version.orElseGet(() -> deletionBefore(2 * revision + 2));
+        return version.orElseGet(() -> deletionBefore(Math.min(later, 2 * revision + 2)));
     }
 
     private Stream<Map.Entry<Long, Version>> versionsUpTo(long revision, RecordMeta record) {

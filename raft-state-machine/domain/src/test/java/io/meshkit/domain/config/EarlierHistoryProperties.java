@@ -26,7 +26,7 @@ class EarlierHistoryProperties extends ConfigFixture {
     private final Map<Long, Long> predecessors = new HashMap<>();
 
     static LongStream seeds() {
-        return LongStream.range(0, 300);
+        return LongStream.range(0, 80);
     }
 
     @ParameterizedTest

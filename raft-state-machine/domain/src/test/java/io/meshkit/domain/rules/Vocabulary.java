@@ -96,6 +96,8 @@ final class Vocabulary {
             case "IssueTokenRequest.ttl" -> maybe(20, seconds(3_600));
             case "IssueJoinTokenRequest.role" -> "gateway";
             case "PurgeConfigRequest.name" -> nameOf("config");
+            case "AbortConfigReleaseRequest.revision" ->
+                maybe(30, stored(record -> record.getConfig().getMeta().getModRevision()));
             case "PromoteConfigRequest.revision" ->
                 stored(record -> record.getConfig().getRelease().getCandidate().getModRevision());
             case "RevokeCertificatesRequest.serial",

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.Etags;
+import io.meshkit.v1.AbortConfigReleaseRequest;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApproveMutationRequest;
@@ -64,6 +65,17 @@ final class WritesAreExact implements Invariant {
         String ifMatch = step.options().getIfMatch();
         if (!ifMatch.isEmpty() && !ifMatch.equals(Etags.etagOf(RecordKinds.meta(change.before())))) {
             world.report("5: a write with a stale etag has succeeded");
+        }
+        if (step.request() instanceof AbortConfigReleaseRequest abort
+                && abort.getRevision() != 0
+                && change.before().hasConfig()
+                && abort.getRevision()
+                        != change.before()
+                                .getConfig()
+                                .getRelease()
+                                .getCandidate()
+                                .getModRevision()) {
+            world.report("5: an abort ends another release than the one that it names");
         }
         List<String> named = switch (step.request()) {
             case UpdatePeerRequest update -> update.getUpdateMask().getPathsList();
