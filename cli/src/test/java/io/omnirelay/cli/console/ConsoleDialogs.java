@@ -198,6 +198,7 @@ abstract class ConsoleDialogs {
 
         site.visit("overview");
         browser.awaitText("failed over from cluster old to new");
+        browser.awaitText("sick is degraded, 1 of 2 healthy; 100 % of the calls go to the passive cluster old");
         site.visit("services?state=attention");
         browser.awaitText("30 % of the calls go to the passive cluster old");
         assertThat(browser.text()).doesNotContain("follows");

@@ -175,7 +175,7 @@ const commandOf = dialog => (dialog.change.input ? `${shell(['printf', '%s', dia
   ...(needsApproval(dialog.trial?.tried) ? ['--request-approval'] : []),
 ]);
 
-export async function copy(text) {
+async function copy(text) {
   await navigator.clipboard.writeText(text);
   announce('Copied');
 }
@@ -242,7 +242,7 @@ export function dialog() {
         <h2 id="action">${change.title}</h2>
         <div class="fields">
           <label>Reason <input name="reason" required maxlength="1000" autocomplete="off" autofocus ?readonly=${isFixed(current)} .value=${reason} @input=${e => typed('reason', e.target.value)}></label>
-          <label>Ticket${change.needsTicket ? '' : ', if any'} <input name="ticket" ?required=${change.needsTicket} maxlength="250" autocomplete="off" ?readonly=${isFixed(current)} .value=${ticket} @input=${e => typed('ticket', e.target.value)}></label>
+          <label>Ticket, ${change.needsTicket ? 'required' : 'if any'} <input name="ticket" ?required=${change.needsTicket} maxlength="250" autocomplete="off" ?readonly=${isFixed(current)} .value=${ticket} @input=${e => typed('ticket', e.target.value)}></label>
         </div>
         ${change.fields ? html`<fieldset class="fields" ?disabled=${isFixed(current)}>${change.fields}</fieldset>` : ''}
         <h3>What it would do</h3>

@@ -53,13 +53,15 @@ const hold = ({held, heldUntil, guardReason}) => item('suspect', linkTo('service
 
 const ownFinding = service => service.findings.find(each => each.kind !== 'expiry-held');
 
+const passiveCalls = service => service.findings.filter(each => each.kind === 'passive-cluster').map(each => `; ${each.message}`).join('');
+
 function ofService(service) {
   const name = linkTo('services', {name: service.name}, service.name);
   if (service.isMissing) {
     return item('left', name, 'has no instances', 'Start an instance, and check that it registers with this role.');
   }
   return service.summary?.needsAttention
-    ? item(signOf(service), name, `is ${describe(service)}`, `Open it to see ${isIdle(service) ? 'why it gets no calls' : 'which instances are affected, and why'}.`)
+    ? item(signOf(service), name, `is ${describe(service)}${passiveCalls(service)}`, `Open it to see ${isIdle(service) ? 'why it gets no calls' : 'which instances are affected, and why'}.`)
     : item(signOf(service), name, `has a warning: ${ownFinding(service).message}`, 'Open it, and check its instances and its split.');
 }
 

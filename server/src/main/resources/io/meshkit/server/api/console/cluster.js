@@ -14,12 +14,14 @@ const preview = live => tried => {
   const changed = new Map((tried.records?.map(each => each.cluster) ?? [tried.cluster]).map(cluster => [cluster.id, cluster]));
   const active = live.list('cluster').map(cluster => changed.get(cluster.id) ?? cluster).filter(isActive).sort((a, b) => b.priority - a.priority);
   const best = active.filter(cluster => cluster.priority === active[0].priority);
+  const promoted = [...changed.values()].find(isActive);
   const outranked = active.filter(cluster => changed.has(cluster.id) && !best.includes(cluster));
   return html`
     ${[...changed.values()].map(cluster => html`<p>${cluster.id} becomes ${cluster.state}.</p>`)}
     ${seesAll('cluster') ? html`
-      <p>Calls ${outranked.length ? 'still ' : ''}go to <b>${best.map(cluster => cluster.id).join(' and ')}</b> for the services that have peers there${tried.result.calls ? ', apart from those named above' : ''}.
-        ${outranked.length ? `To move them to ${outranked[0].id}, also demote the clusters that have a higher priority.` : ''}</p>
+      <p>Calls ${outranked.length ? 'still ' : ''}go to <b>${best.map(cluster => cluster.id).join(' and ')}</b> for the services that have healthy peers there${tried.result.calls ? ', apart from those named above' : ''}.
+        ${promoted && (outranked.length || best.length > 1)
+          ? `To move them all to ${promoted.id}, cancel this, and select the clusters to demote in the same change above the button.` : ''}</p>
       <table class="list">
         <thead><tr><th>Active afterwards</th><th class="number">Priority</th></tr></thead>
         <tbody>${active.map(cluster => html`<tr><td>${cluster.id}</td><td class="number">${cluster.priority}</td></tr>`)}</tbody>
