@@ -112,7 +112,7 @@ const save = (draft, key, labels = {}) => ({
 const release = (draft, key) => Object.assign(
     planning(draft.base, () => contentOf(draft), ['-f', fileOf(draft), ...ifMatch(draft.base)]),
     publishing(draft, key),
-    {label: 'Release step by step', title: `Release ${draft.name} step by step`});
+    {label: 'Release step by step', title: `Release step by step: ${draft.name}`});
 
 function discard(key) {
   drafts.delete(key);
