@@ -9,7 +9,8 @@ public final class OptionValues {
     /** Longer than any duration that the registry accepts, and short enough for a clock that counts nanoseconds. */
     private static final Duration DURATION_MAX = Duration.ofDays(10_000);
 
-    private static final String DURATION_EXAMPLES = "a duration such as 500ms, 10s, 2m, 12h or 30d";
+    private static final String DURATION_HINT =
+            "a duration such as 500ms, 10s, 2m, 12h or 30d, and at most " + DURATION_MAX.toDays() + "d";
 
     private OptionValues() {}
 
@@ -17,7 +18,7 @@ public final class OptionValues {
     public static Duration duration(String option, String text) {
         Duration duration = durationOrZero(option, text);
         if (duration.toMillis() == 0) {
-            throw invalid(option, text, DURATION_EXAMPLES);
+            throw invalid(option, text, DURATION_HINT);
         }
         return duration;
     }
@@ -29,13 +30,10 @@ public final class OptionValues {
             var parsed = WellKnownReader.duration(text.matches("[\\d.]+") ? text + "s" : text);
             duration = Duration.ofSeconds(parsed.getSeconds(), parsed.getNanos());
         } catch (IllegalArgumentException e) {
-            throw invalid(option, text, DURATION_EXAMPLES);
+            throw invalid(option, text, DURATION_HINT);
         }
-        if (duration.isNegative()) {
-            throw invalid(option, text, DURATION_EXAMPLES);
-        }
-        if (duration.compareTo(DURATION_MAX) > 0) {
-            throw invalid(option, text, "at most " + DURATION_MAX.toDays() + "d");
+        if (duration.isNegative() || duration.compareTo(DURATION_MAX) > 0) {
+            throw invalid(option, text, DURATION_HINT);
         }
         return duration;
     }
