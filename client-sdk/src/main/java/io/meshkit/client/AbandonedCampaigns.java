@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.v1.CampaignRequest;
@@ -44,9 +45,17 @@ final class AbandonedCampaigns {
                                 .build()))));
     }
 
-    /** Remembers a resignation that has failed. */
-    void add(ResignRequest request) {
-        add(new Abandoned(request.getScope(), () -> resign(request)));
+    /**
+     * Remembers a resignation until it has succeeded. The next campaign may begin before the attempt has failed.
+     *
+     * @return the outcome of the attempt
+     */
+    CompletableFuture<Void> add(ResignRequest request, CompletableFuture<Void> attempt) {
+        Abandoned campaign = new Abandoned(
+                request.getScope(),
+                () -> attempt.exceptionallyCompose(_ -> resign(request).thenRun(() -> {})));
+        add(campaign);
+        return attempt.thenRun(() -> forget(campaign));
     }
 
     private synchronized void add(Abandoned campaign) {
@@ -74,9 +83,12 @@ final class AbandonedCampaigns {
                 .thenCompose(forgotten -> withdrawBefore(scope, next));
     }
 
+    /** A refused credential says nothing about the campaign, and may be replaced. */
     private static boolean isUnanswered(Throwable failure) {
         RegistryException problem = Problems.of(failure);
-        return problem.code().retryable() || problem.detail().getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN;
+        return problem.code().retryable()
+                || problem.code() == ErrorCode.UNAUTHENTICATED
+                || problem.detail().getApplied() == ErrorDetail.Applied.APPLIED_UNKNOWN;
     }
 
     private synchronized @Nullable Abandoned find(String scope) {

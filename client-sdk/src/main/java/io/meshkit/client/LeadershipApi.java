@@ -1,7 +1,6 @@
 package io.meshkit.client;
 
 import com.google.protobuf.util.Durations;
-import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Problems;
@@ -185,16 +184,14 @@ public class LeadershipApi {
 
     /** Resigns in the background, and only logs a failure. */
     CompletableFuture<Void> tryToResign(String candidateId, long lease, Duration timeout) {
-        return client.release(() -> {
-            try {
-                client.call(
-                        LeadershipServiceGrpc.getResignMethod(),
-                        resignation(candidateId, lease),
-                        client.settings().withDeadline(timeout));
-            } catch (RegistryException | IllegalStateException e) {
-                LOG.debug("failed to resign from scope {}; its lease will expire", scope, e);
-                client.abandonedCampaigns().add(resignation(candidateId, lease));
-            }
+        ResignRequest request = resignation(candidateId, lease);
+        CompletableFuture<Void> attempt = client.release(() -> client.call(
+                LeadershipServiceGrpc.getResignMethod(),
+                request,
+                client.settings().withDeadline(timeout)));
+        return client.abandonedCampaigns().add(request, attempt).exceptionally(failure -> {
+            LOG.debug("failed to resign from scope {}; its lease will expire", scope, failure);
+            return null;
         });
     }
 
