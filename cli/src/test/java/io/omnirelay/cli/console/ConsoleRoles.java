@@ -199,6 +199,7 @@ abstract class ConsoleRoles {
 
             browser.await("document.querySelector('nav a[href=\"#services\"]')");
             browser.awaitText("unsaved-first-text");
+            browser.press("Discard my changes");
         }
     }
 
