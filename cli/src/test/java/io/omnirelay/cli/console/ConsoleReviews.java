@@ -119,6 +119,27 @@ abstract class ConsoleReviews {
         Await.until(() -> !site.read("audit?kind=approval").contains("hunter3"));
     }
 
+    @Test
+    void requestedText_staysInTheEditor_ifItsAuthorSavesAnotherOne() throws Exception {
+        String first = site.store("kept", "first");
+        site.store("kept", "second");
+        site.run("mesh policies put kept --rpc PutConfig --config kept --require-approvals 1");
+        try (Viewer viewer = site.logIn(site.grant("keeper", "--as operator --config kept"))) {
+            viewer.open("config?name=kept");
+            viewer.edit("requested-");
+            request("Save");
+            site.run("mesh approvals reject " + site.field("approvals?requester=keeper", "id") + " --yes");
+            site.run("mesh policies delete kept --yes");
+            // As another tab would.
+            browser.eval("import(new URL('console/api.js', location)).then(api => api.call("
+                    + "'PUT', 'meshkit/config/kept', {body: {fromRevision: '" + first + "'}}))");
+            browser.awaitText("Version 3");
+            browser.awaitText("saved version 3 while you were editing");
+            browser.await("document.querySelector('.CodeMirror')?.CodeMirror.getValue().includes('requested-')");
+            browser.press("Discard my changes");
+        }
+    }
+
     private void request(String label) throws InterruptedException {
         browser.press(label);
         browser.confirm("Request approval", "please");

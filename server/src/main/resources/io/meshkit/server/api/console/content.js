@@ -15,6 +15,12 @@ export const textOf = config => (config.text ? config.text.content : `${JSON.str
 /** False for a version that was purged. */
 export const hasContent = config => Boolean(config.text ?? config.document);
 
+const sortKeys = (key, value) => (value?.constructor === Object ? Object.fromEntries(Object.keys(value).sort().map(name => [name, value[name]])) : value);
+
+/** The order of the keys in a structured document has no meaning. */
+export const isSameContent = (one, other) => one.text?.content === other.text?.content
+    && JSON.stringify(one.document, sortKeys) === JSON.stringify(other.document, sortKeys);
+
 export const isReleasing = config => config?.release?.state === 'running';
 
 export const candidateOf = config => ({text: config.candidateText, document: config.candidateDocument});

@@ -5,7 +5,7 @@ import {button} from './action.js';
 import {Answer} from './answer.js';
 import {may} from './api.js';
 import {appliedVersions} from './applied.js';
-import {currentRevision, EXTENSIONS, formatOf, isReleasing, pathOf, textOf} from './content.js';
+import {currentRevision, EXTENSIONS, formatOf, isReleasing, isSameContent, pathOf, textOf} from './content.js';
 import {merge, textDiff} from './diff.js';
 import {draftOf, drafts, isEdited, isRequested} from './drafts.js';
 import {author, count} from './format.js';
@@ -31,8 +31,13 @@ const version = new Answer(() => (place().parameters.revision ? below(`/history/
 // Asked only for a document that could be read, because the same right is needed.
 const status = new Answer(() => (latest.value && !latest.problem ? below('/status') : ''));
 const requests = new Answer(() => (below('') && hasView('approvals') ? reviewsPath({search: place().parameters.name}) : ''), 1000);
+const ownVersion = new Answer(() => {
+  const draft = drafts.get(place().parameters.name);
+  const own = draft && isRequested(draft) && history.look()?.versions.findLast(each => each.revision > draft.base?.meta.modRevision && isMe(each.updatedBy));
+  return own ? below(`/history/${own.revision}`, hasHistory) : '';
+});
 
-export const documentAnswers = [latest, history, version, status, requests];
+export const documentAnswers = [latest, history, version, status, requests, ownVersion];
 
 /** The names that the viewer may give a new document, unless any name is allowed. */
 const allowedNames = () => (namesFor('PutConfig', 'config').includes('*') ? [] : namesFor('PutConfig', 'config'));
@@ -156,10 +161,10 @@ function dropPurgedText(key, current) {
   }
 }
 
-/** The viewer may have applied the request in another tab. */
+/** The viewer may have applied the request in another tab, or have saved something else there. */
 function dropAppliedText(key) {
-  const draft = drafts.get(key);
-  if (draft && isRequested(draft) && history.look()?.versions.some(each => each.revision > draft.base?.meta.modRevision && isMe(each.updatedBy))) {
+  const saved = ownVersion.look()?.config;
+  if (saved && isSameContent(saved, contentOf(drafts.get(key)))) {
     drafts.delete(key);
   }
 }
