@@ -1,6 +1,7 @@
 // Which version of a config document each running instance has applied or rejected.
 
 import {html} from './lit-html.js';
+import {isReleasing} from './content.js';
 import {ago, clock, count, plural, who} from './format.js';
 import {sign} from './signs.js';
 
@@ -36,7 +37,7 @@ export function appliedVersions(answer) {
       <summary>
         ${count(applied)} of ${plural(all, 'instance has', 'instances have')} version ${count(status.current.version)}.
         ${candidate ? `${plural(candidate, 'has', 'have')} the candidate.` : ''}
-        ${rejected ? html`<b class="bad">${count(rejected)} rejected ${status.release?.state === 'running' ? 'a version' : 'it'}.</b>` : ''} <span class="soft">${notes}</span>
+        ${rejected ? html`<b class="bad">${count(rejected)} rejected ${isReleasing(status) ? 'a version' : 'it'}.</b>` : ''} <span class="soft">${notes}</span>
       </summary>
       <ul class="plain" aria-label="Instances">${status.instances.map(row)}</ul>
       ${omitted ? html`<p class="soft">${count(omitted)} more not shown. To find an instance, run <code>omnirelay mesh config status ${status.name} --search TEXT</code>.</p>` : ''}

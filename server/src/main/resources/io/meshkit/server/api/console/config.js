@@ -1,7 +1,7 @@
 // The list of config documents.
 
 import {html} from './lit-html.js';
-import {formatOf} from './content.js';
+import {formatOf, isReleasing} from './content.js';
 import {documentAnswers, documentDrawn, documentPage} from './document.js';
 import {ago, author, count, matcherOf} from './format.js';
 import {Live} from './live.js';
@@ -16,7 +16,7 @@ export const keep = config => ({name: config.name, meta: config.meta, release: c
 let live = null;
 
 const columns = [
-  {title: 'Document', cell: each => html`<a href=${link('config', {name: each.name})}>${each.name}</a>${each.release?.state === 'running' ? html` <span class="tag">being released</span>` : ''}`},
+  {title: 'Document', cell: each => html`<a href=${link('config', {name: each.name})}>${each.name}</a>${isReleasing(each) ? html` <span class="tag">being released</span>` : ''}`},
   {title: 'Format', cell: each => each.format},
   {title: 'Version', class: 'wide', cell: each => count(each.meta.version)},
   {title: 'Labels', class: 'wide', cell: each => Object.entries(each.meta.labels).map(pair => pair.join('=')).join(', ')},

@@ -3,7 +3,7 @@
 import {html} from './lit-html.js';
 import {button} from './action.js';
 import {documentChange} from './change.js';
-import {candidateOf, describePlan, firstInstances, pathOf, textOf} from './content.js';
+import {candidateOf, describePlan, firstInstances, isReleasing, pathOf, textOf} from './content.js';
 import {textDiff} from './diff.js';
 import {ago, author, count, person, wordsOf} from './format.js';
 import {redrawNow} from './shell.js';
@@ -55,7 +55,7 @@ export function planning(record, content, file = []) {
     },
     opened() {
       const {release} = record;
-      form = release?.state === 'running'
+      form = isReleasing(record)
         ? {steps: release.plan.percentages.join(', '), wait: release.plan.wait, first: firstInstances(release).join(', ')}
         : {steps: '5, 25, 100', wait: '5m', first: ''};
     },

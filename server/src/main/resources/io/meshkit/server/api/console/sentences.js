@@ -1,6 +1,7 @@
 // Audit entries as sentences: who did what to which record.
 
 import {activities, wordsOfVerb} from './activities.js';
+import {isReleasing} from './content.js';
 import {count, named, plural, who} from './format.js';
 import {recordsOf} from './requests.js';
 
@@ -54,7 +55,7 @@ const PHRASES = {
   AssignShard: ({name, after}) => `assigned ${name}${after?.ownerNodeId ? ` to ${after.ownerNodeId}` : ''}`,
   BalanceShards: ({name, kind}) => kind === 'shard' && `rebalanced ${name}`,
   Campaign: ({name, before, after}) => (after?.leaderId && after.leaderId !== before?.leaderId ? `acquired ${name} for ${after.leaderId}` : `asked for ${name}`),
-  ReleaseConfig: ({name, before}) => `${!before ? 'planned a' : before.release?.state === 'running' ? 'changed the plan of the' : 'started a'} release of ${name}`,
+  ReleaseConfig: ({name, before}) => `${!before ? 'planned a' : isReleasing(before) ? 'changed the plan of the' : 'started a'} release of ${name}`,
   AdvanceConfigRelease: ({name}) => `updated the steps and instances of the release of ${name}`,
   PromoteConfig: ({name}) => `promoted the candidate of ${name}`,
   AbortConfigRelease: ({name}) => `aborted the release of ${name}`,

@@ -15,7 +15,7 @@ export class Submission {
 
   /**
    * @param request gets the header with the idempotency key, and makes the call
-   * @returns the answer, or null if the call has failed or another one is under way
+   * @returns the answer, or null if the call has failed or another one is in flight
    */
   async send(request) {
     if (this.isBusy) {
