@@ -3,7 +3,8 @@ package io.meshkit.process;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -78,10 +79,16 @@ public final class FreePorts {
                 .findFirst();
     }
 
+    /**
+     * A process that another thread is starting keeps this JVM's closed sockets open for a moment. The TCP socket
+     * therefore does not listen, so that the caller can bind the port even then.
+     */
     private static boolean isFree(int port) {
-        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
-        try (ServerSocket tcp = new ServerSocket(port, 1, loopback);
-                DatagramSocket udp = new DatagramSocket(port, loopback)) {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
+        try (Socket tcp = new Socket();
+                DatagramSocket udp = new DatagramSocket(address)) {
+            tcp.setReuseAddress(true);
+            tcp.bind(address);
             return tcp.isBound() && udp.isBound();
         } catch (IOException inUse) {
             return false;

@@ -63,6 +63,25 @@ class FreePortsTest {
     }
 
     @Test
+    void port_canBeBoundAtOnce_whileOtherThreadsStartProcesses() throws Exception {
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            Future<?> processes = thread.submit(() -> {
+                for (int i = 0; i < 300; i++) {
+                    new ProcessBuilder("true").start().waitFor();
+                }
+                return null;
+            });
+            while (!processes.isDone()) {
+                int port = FreePorts.reserveBlock(1, USED_UP);
+                try (ServerSocket listener = new ServerSocket(port, 1, LOOPBACK)) {
+                    assertThat(listener.getLocalPort()).isEqualTo(port);
+                }
+            }
+            processes.get();
+        }
+    }
+
+    @Test
     void tooFewFreePorts_isAnError() throws Exception {
         try (ServerSocket _ = new ServerSocket(FreePorts.reserveBlock(1, USED_UP), 1, LOOPBACK)) {
             assertThatIOException()
