@@ -1,6 +1,5 @@
 package io.meshkit.client.internal.threads;
 
-import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -20,7 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * every carrier, and stop the watches that they wait for.
  */
 public final class ClientThreads {
-    private static final long IDLE_SECONDS = 5;
+    /** Short, so that the threads of a burst, and those of the last client, do not stay for long. */
+    private static final long IDLE_SECONDS = 1;
 
     /** Client threads for the steps of background tasks, which may wait for a call. */
     public static final Executor BACKGROUND = pool(clientThreads("meshkit-background"));
@@ -84,6 +84,6 @@ public final class ClientThreads {
     }
 
     private static Executor growingPool(String name) {
-        return new GrowingPool(applicationThreads(name), Duration.ofSeconds(IDLE_SECONDS));
+        return new GrowingPool(pool(applicationThreads(name)));
     }
 }

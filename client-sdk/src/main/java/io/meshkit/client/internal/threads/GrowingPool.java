@@ -1,45 +1,77 @@
 package io.meshkit.client.internal.threads;
 
-import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs any number of short tasks on four threads, and replaces a thread while it is in {@link #runBlocking}. A
+ * Runs any number of short tasks, four at a time, and replaces a thread while it is in {@link #runBlocking}. A
  * ForkJoinPool can do that too, but the application's parallel streams would then run on it and block it. Thread-safe.
  */
 public final class GrowingPool implements Executor {
-    private static final int THREADS = 4;
-    private static final int FREE_THREADS_MIN = 2;
+    private static final int WORKERS = 4;
+    private static final int FREE_WORKERS_MIN = 2;
     private static final ScopedValue<GrowingPool> CURRENT = ScopedValue.newInstance();
 
-    private final ThreadPoolExecutor pool;
+    private final Executor threads;
+
+    // Guarded by this.
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private int workers;
     private int blocked;
 
-    GrowingPool(ThreadFactory threads, Duration idleTime) {
-        pool = new ThreadPoolExecutor(
-                THREADS, THREADS, idleTime.toNanos(), TimeUnit.NANOSECONDS, new LinkedBlockingQueue<>());
-        pool.allowCoreThreadTimeOut(true);
-        pool.setThreadFactory(worker -> threads.newThread(() -> {
-            ScopedValue.where(CURRENT, this).run(worker);
-            startThreadIfNeeded();
-        }));
+    /** @param threads runs each task at once, on a thread that the pool borrows until it has nothing to do */
+    GrowingPool(Executor threads) {
+        this.threads = threads;
     }
 
     @Override
     public void execute(Runnable task) {
-        pool.execute(() -> Callbacks.invoke("a step of a call or a watch", task));
-        startThreadIfNeeded();
+        synchronized (this) {
+            tasks.add(task);
+        }
+        addWorkerIfNeeded();
     }
 
-    /** The free threads may exit just as a task arrives, and the executor would leave it to a blocked one. */
-    private void startThreadIfNeeded() {
-        if (!pool.getQueue().isEmpty()) {
-            pool.prestartCoreThread();
+    private void addWorkerIfNeeded() {
+        synchronized (this) {
+            if (tasks.isEmpty() || workers >= workersMax()) {
+                return;
+            }
+            workers++;
         }
+        try {
+            threads.execute(() -> ScopedValue.where(CURRENT, this).run(this::work));
+        } catch (RuntimeException | Error noThread) {
+            removeWorker();
+            throw noThread;
+        }
+    }
+
+    private int workersMax() {
+        return Math.max(WORKERS, blocked + FREE_WORKERS_MIN);
+    }
+
+    private void work() {
+        try {
+            for (Runnable task = next(); task != null; task = next()) {
+                Callbacks.invoke("a step of a call or a watch", task);
+                // An interrupt must not reach the next task.
+                var unused = Thread.interrupted();
+            }
+        } finally {
+            removeWorker();
+            addWorkerIfNeeded();
+        }
+    }
+
+    private synchronized @Nullable Runnable next() {
+        return workers > workersMax() ? null : tasks.poll();
+    }
+
+    private synchronized void removeWorker() {
+        workers--;
     }
 
     /** Runs code that may block, on the current thread. */
@@ -51,6 +83,7 @@ public final class GrowingPool implements Executor {
         GrowingPool current = CURRENT.get();
         current.addBlocked(1);
         try {
+            current.addWorkerIfNeeded();
             code.run();
         } finally {
             current.addBlocked(-1);
@@ -59,14 +92,5 @@ public final class GrowingPool implements Executor {
 
     private synchronized void addBlocked(int count) {
         blocked += count;
-        int needed = Math.max(THREADS, blocked + FREE_THREADS_MIN);
-        if (needed > pool.getCorePoolSize()) {
-            pool.setMaximumPoolSize(needed);
-            pool.setCorePoolSize(needed);
-        } else if (needed <= pool.getCorePoolSize() / 2) {
-            // Shrinking wakes every idle thread, so it is done in large steps.
-            pool.setCorePoolSize(needed);
-            pool.setMaximumPoolSize(needed);
-        }
     }
 }

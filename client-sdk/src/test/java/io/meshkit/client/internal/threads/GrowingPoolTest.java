@@ -4,35 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.testing.Await;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class GrowingPoolTest {
-    private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final AtomicInteger started = new AtomicInteger();
-
-    private GrowingPool pool(Duration idleTime) {
-        return new GrowingPool(
-                task -> {
-                    Thread thread = Thread.ofPlatform().daemon().unstarted(task);
-                    threads.add(thread);
-                    return thread;
-                },
-                idleTime);
-    }
+    private final GrowingPool pool =
+            new GrowingPool(task -> Thread.ofPlatform().daemon().start(task));
 
     @AfterEach
     void release() {
         released.complete(null);
     }
 
-    private void block(GrowingPool pool, int tasks) {
+    private void block(int tasks) {
         for (int i = 0; i < tasks; i++) {
             pool.execute(() -> GrowingPool.runBlocking(() -> {
                 started.incrementAndGet();
@@ -44,19 +35,21 @@ class GrowingPoolTest {
 
     @Test
     void shortTasks_shareFourThreads() {
-        GrowingPool pool = pool(Duration.ofMinutes(5));
+        List<Runnable> workers = new ArrayList<>();
+        GrowingPool waiting = new GrowingPool(workers::add);
         for (int i = 0; i < 10_000; i++) {
-            pool.execute(started::incrementAndGet);
+            waiting.execute(started::incrementAndGet);
         }
+        assertThat(workers).hasSize(4);
 
-        Await.until(() -> started.get() == 10_000);
-        assertThat(threads).hasSize(4);
+        workers.forEach(Runnable::run);
+
+        assertThat(started).hasValue(10_000);
     }
 
     @Test
     void blockedTasks_delayNoOther_whileTheFreeThreadsComeAndGo() {
-        GrowingPool pool = pool(Duration.ofNanos(1));
-        block(pool, 200);
+        block(200);
 
         for (int i = 0; i < 500; i++) {
             assertThat(CompletableFuture.runAsync(() -> {}, pool)).succeedsWithin(Duration.ofMinutes(1));
@@ -64,17 +57,20 @@ class GrowingPoolTest {
     }
 
     @Test
-    void addedThreads_exit_withoutWaitingForTheIdleTime() {
-        block(pool(Duration.ofHours(1)), 200);
+    void interrupt_doesNotReachTheNextTask() {
+        List<Runnable> workers = new ArrayList<>();
+        GrowingPool waiting = new GrowingPool(workers::add);
+        waiting.execute(() -> Thread.currentThread().interrupt());
+        CompletableFuture<Boolean> isInterrupted = CompletableFuture.supplyAsync(Thread::interrupted, waiting);
 
-        release();
+        workers.getFirst().run();
 
-        Await.until(() -> threads.stream().filter(Thread::isAlive).count() < 8);
+        assertThat(isInterrupted).isCompletedWithValue(false);
     }
 
     @Test
     void parallelStreamOfATask_doesNotRunOnThePool() {
-        assertThat(CompletableFuture.supplyAsync(ForkJoinTask::inForkJoinPool, pool(Duration.ofSeconds(1))))
+        assertThat(CompletableFuture.supplyAsync(ForkJoinTask::inForkJoinPool, ClientThreads.WATCHES))
                 .succeedsWithin(Duration.ofMinutes(1))
                 .isEqualTo(false);
     }
