@@ -1,12 +1,11 @@
 package io.meshkit.client;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.supervision.Loop;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
-import io.meshkit.client.internal.threads.ClientThreads;
-import java.util.Objects;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,17 +17,16 @@ import org.jspecify.annotations.Nullable;
  * failed read is retried with backoff while the last result stays in use. Thread-safe.
  */
 final class CachedRead<T> {
-    /** The minimum pause between reads, which limits the load that a burst of changes puts on the registry. */
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** The minimum interval of reads, which limits the load that a burst of changes puts on the registry. */
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Supervision supervision;
     private final Supplier<CompletableFuture<T>> read;
     private final Consumer<T> onChange;
+    private final Loop loop;
     private volatile CompletableFuture<T> result = new CompletableFuture<>();
     private volatile @Nullable T lastValue;
-    private boolean reading;
-    private boolean refreshRequested;
-    private boolean closed;
+    private volatile long nextReadNanos = System.nanoTime();
 
     /**
      * Creates an empty cache.
@@ -38,9 +36,9 @@ final class CachedRead<T> {
      */
     CachedRead(Supervision supervision, Supplier<CompletableFuture<T>> read, Consumer<T> onChange) {
         this.onChange = onChange;
-
         this.supervision = supervision;
         this.read = read;
+        this.loop = Loop.async(supervision, this::readOnce);
     }
 
     /** Returns the last result. It is pending or failed only until a read succeeds. Callers must not complete it. */
@@ -60,74 +58,49 @@ final class CachedRead<T> {
     }
 
     void refresh() {
-        synchronized (this) {
-            refreshRequested = true;
-            if (reading) {
-                return;
-            }
-            reading = true;
-        }
-        readInBackground();
-    }
-
-    private void readInBackground() {
-        ClientThreads.BACKGROUND.execute(this::readIfRequested);
-    }
-
-    private void readIfRequested() {
-        synchronized (this) {
-            // After close(), read only if there is no result yet, because a caller may be waiting for the first one.
-            reading = refreshRequested && !(closed && result.isDone());
-            refreshRequested = false;
-            if (!reading) {
-                return;
-            }
-        }
-        try {
-            var unused = read.get().whenComplete(this::onReadComplete);
-        } catch (RuntimeException e) {
-            onReadComplete(null, e);
+        // After close(), read only if there is no result yet, because a caller may be waiting for the first one.
+        if (!supervision.isClosed() || !result.isDone()) {
+            loop.wakeWithin(Duration.ofNanos(nextReadNanos - System.nanoTime()));
         }
     }
 
-    private void onReadComplete(@Nullable T value, @Nullable Throwable failure) {
+    private CompletableFuture<Duration> readOnce() {
+        nextReadNanos = System.nanoTime() + INTERVAL_NANOS;
+        return CompletableFuture.completedFuture(read)
+                .thenCompose(Supplier::get)
+                .whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        publish(value);
+                    } else {
+                        publishFailure(Problems.unwrap(failure));
+                    }
+                })
+                .thenApply(_ -> Loop.UNTIL_WOKEN);
+    }
+
+    /** Updates the supervision before the result, because a caller that is woken may ask for {@link #lastFailure}. */
+    private void publish(T value) {
         CompletableFuture<T> previousResult = result;
-        if (value != null) {
-            boolean changed = !value.equals(lastValue);
-            lastValue = value;
-            result = CompletableFuture.completedFuture(value);
-            scheduleNext(null);
-            previousResult.complete(value);
-            if (changed) {
-                onChange.accept(value);
-            }
-            return;
+        boolean hasChanged = !value.equals(lastValue);
+        lastValue = value;
+        result = CompletableFuture.completedFuture(value);
+        supervision.succeeded();
+        previousResult.complete(value);
+        if (hasChanged) {
+            onChange.accept(value);
         }
-        Throwable cause = unwrap(failure);
+    }
+
+    private void publishFailure(Throwable cause) {
+        CompletableFuture<T> previousResult = result;
         if (lastValue == null) {
             result = CompletableFuture.failedFuture(cause);
         }
-        scheduleNext(cause);
+        supervision.failed(Problems.of(cause));
         previousResult.completeExceptionally(cause);
     }
 
-    /** Unwraps the {@link CompletionException} that a future's dependent stages receive. */
-    static Throwable unwrap(@Nullable Throwable failure) {
-        return Objects.requireNonNull(failure instanceof CompletionException ? failure.getCause() : failure);
-    }
-
-    private synchronized void scheduleNext(@Nullable Throwable failure) {
-        if (failure == null) {
-            supervision.succeeded();
-            supervision.schedule(this::readInBackground, PAUSE_NANOS);
-        } else {
-            refreshRequested = true;
-            supervision.retry(Problems.of(failure), this::readInBackground);
-        }
-    }
-
-    synchronized void close() {
-        closed = true;
+    void close() {
         supervision.close();
     }
 }

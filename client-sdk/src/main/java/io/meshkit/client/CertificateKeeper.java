@@ -2,15 +2,15 @@ package io.meshkit.client;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.client.internal.supervision.Callback;
-import io.meshkit.client.internal.supervision.Problems;
+import io.meshkit.client.internal.supervision.Loop;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.supervision.Supervisor;
 import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.ClientThreads;
-import io.meshkit.client.internal.threads.Scheduler;
+import io.meshkit.client.internal.threads.ClientTimer;
 import io.omnirelay.internal.files.FileErrors;
-import io.omnirelay.transport.internal.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,10 +18,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 
 /**
@@ -46,8 +43,7 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
     private final Listener listener;
     private final InstantSource clock;
     private final DoubleSupplier random;
-    private final Timer timer;
-    private final AutoCloseable timerShutdown;
+    private final Runnable onClose;
     private final Supervision supervision;
     private final Callback callback;
     private final Executor listenerExecutor;
@@ -74,19 +70,12 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
         JoinedIdentity renew() throws IOException;
     }
 
-    /** Runs a task once, after a delay. */
-    @FunctionalInterface
-    interface Timer {
-        void after(Duration time, Runnable task);
-    }
-
     CertificateKeeper(
             Renewable certificate,
             Listener listener,
             InstantSource clock,
             DoubleSupplier random,
-            Timer timer,
-            AutoCloseable timerShutdown,
+            Runnable onClose,
             Supervision supervision,
             Executor listenerExecutor) {
         this.supervision = supervision;
@@ -96,11 +85,10 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
         this.listener = listener;
         this.clock = clock;
         this.random = random;
-        this.timer = timer;
-        this.timerShutdown = timerShutdown;
+        this.onClose = onClose;
         this.renewAt = randomRenewalTime();
         supervision.succeeded();
-        timer.after(Duration.ZERO, this::renewIfDue);
+        new Loop(supervision, new Renewals()).wakeWithin(Duration.ZERO);
     }
 
     /**
@@ -112,74 +100,65 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
     public static CertificateKeeper start(Path directory, Listener listener) {
         Objects.requireNonNull(listener, "listener");
         Renewer renewer = new Renewer(directory);
-        ScheduledThreadPoolExecutor executor =
-                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("meshkit-certificate"));
-        Scheduler scheduler = (task, delayNanos) -> {
-            try {
-                var unused = executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-                return true;
-            } catch (RejectedExecutionException closed) {
-                return false;
-            }
-        };
-        try {
-            return new CertificateKeeper(
-                    new Renewable() {
-                        @Override
-                        public Instant after(double fraction) {
-                            return renewer.after(fraction);
-                        }
+        ClientTimer timer = new ClientTimer();
+        return new CertificateKeeper(
+                new Renewable() {
+                    @Override
+                    public Instant after(double fraction) {
+                        return renewer.after(fraction);
+                    }
 
-                        @Override
-                        public JoinedIdentity renew() throws IOException {
-                            return renewer.renewWithSameLifetime();
-                        }
-                    },
-                    listener,
-                    InstantSource.system(),
-                    () -> ThreadLocalRandom.current().nextDouble(),
-                    (time, task) -> scheduler.schedule(task, time.toNanos()),
-                    executor::shutdownNow,
-                    new Supervisor(scheduler, RetryPolicy.DEFAULT)
-                            .start(TaskStatus.Kind.CERTIFICATE_KEEPER, directory.toString()),
-                    Callbacks.inOrder(ClientThreads.CALLBACKS));
-        } catch (RegistryException e) {
-            executor.shutdownNow();
-            throw e;
-        }
+                    @Override
+                    public JoinedIdentity renew() throws IOException {
+                        return renewer.renewWithSameLifetime();
+                    }
+                },
+                listener,
+                InstantSource.system(),
+                () -> ThreadLocalRandom.current().nextDouble(),
+                timer::close,
+                new Supervisor(timer, RetryPolicy.DEFAULT)
+                        .start(TaskStatus.Kind.CERTIFICATE_KEEPER, directory.toString()),
+                Callbacks.inOrder(ClientThreads.CALLBACKS));
     }
 
     private Instant randomRenewalTime() {
         return certificate.after(RENEW_FRACTION_MIN + RENEW_FRACTION_JITTER * random.getAsDouble());
     }
 
-    private void renewIfDue() {
-        Duration timeUntilDue = Duration.between(clock.instant(), renewAt);
-        if (timeUntilDue.compareTo(Duration.ZERO) > 0) {
-            timer.after(
-                    timeUntilDue.compareTo(CHECK_INTERVAL_MAX) < 0 ? timeUntilDue : CHECK_INTERVAL_MAX,
-                    this::renewIfDue);
-            return;
+    private final class Renewals implements Loop.Task {
+        @Override
+        public Duration step() {
+            Duration timeUntilDue = Duration.between(clock.instant(), renewAt);
+            if (timeUntilDue.isPositive()) {
+                return timeUntilDue.compareTo(CHECK_INTERVAL_MAX) < 0 ? timeUntilDue : CHECK_INTERVAL_MAX;
+            }
+            try {
+                JoinedIdentity renewed = certificate.renew();
+                renewAt = randomRenewalTime();
+                supervision.succeeded();
+                notifyListener(() -> listener.renewed(renewed));
+                return Duration.ZERO;
+            } catch (IOException e) {
+                throw RegistryException.of(
+                        ErrorCode.INTERNAL,
+                        "the renewed certificate cannot be written: " + FileErrors.describe(e),
+                        "Check that the directory is writable and has free space.",
+                        e);
+            } catch (RegistryException e) {
+                if (!Failures.isCredentialError(e.code())) {
+                    throw e;
+                }
+                supervision.stop(e);
+                notifyListener(() -> listener.failed(e, true));
+                return Loop.UNTIL_WOKEN;
+            }
         }
-        try {
-            JoinedIdentity renewed = certificate.renew();
-            renewAt = randomRenewalTime();
-            supervision.succeeded();
-            notifyListener(() -> listener.renewed(renewed));
-            timer.after(Duration.ZERO, this::renewIfDue);
-        } catch (RegistryException e) {
-            boolean last = e.code() == ErrorCode.UNAUTHENTICATED || e.code() == ErrorCode.FORBIDDEN;
-            failed(e, last);
-        } catch (IOException e) {
-            failed(
-                    RegistryException.of(
-                            ErrorCode.INTERNAL,
-                            "the renewed certificate cannot be written: " + FileErrors.describe(e),
-                            "Check that the directory is writable and has free space.",
-                            e),
-                    false);
-        } catch (RuntimeException | Error e) {
-            failed(Problems.of(e), false);
+
+        @Override
+        public Duration onFailure(RegistryException problem, Duration backoff) {
+            notifyListener(() -> listener.failed(problem, false));
+            return retryDelay();
         }
     }
 
@@ -190,16 +169,6 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
     @Override
     public TaskStatus taskStatus() {
         return supervision.status();
-    }
-
-    private void failed(RegistryException error, boolean last) {
-        if (last) {
-            supervision.stop(error);
-        } else {
-            supervision.failed(error);
-            timer.after(retryDelay(), this::renewIfDue);
-        }
-        notifyListener(() -> listener.failed(error, last));
     }
 
     private Duration retryDelay() {
@@ -219,10 +188,6 @@ public final class CertificateKeeper implements BackgroundTask, AutoCloseable {
     @Override
     public void close() {
         supervision.close();
-        try {
-            timerShutdown.close();
-        } catch (Exception e) {
-            throw new IllegalStateException("failed to stop the certificate renewal thread", e);
-        }
+        onClose.run();
     }
 }

@@ -2,11 +2,12 @@ package io.meshkit.client;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.internal.supervision.Problems;
+import io.meshkit.client.internal.supervision.Loop;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RenewTokenRequest;
+import io.meshkit.v1.TokenMutationResponse;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.internal.secrets.Tokens;
@@ -18,10 +19,10 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -48,18 +49,15 @@ public final class CredentialMonitor implements BackgroundTask {
 
     private final CallDispatcher dispatcher;
     private final Supervision supervision;
+    private final Loop loop;
     /** Spreads the renewal times of clients that share a token. */
     private final double jitter = ThreadLocalRandom.current().nextDouble();
 
     private final CountDownLatch firstCheck = new CountDownLatch(1);
     private volatile @Nullable Path certificate;
-    private volatile boolean started;
+    private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean credentialRejected;
 
-    /** The sequence number of the most recently scheduled check. Earlier ones are skipped. */
-    private long latestCheckNumber;
-
-    private boolean checking;
     private @Nullable CredentialExpiry expiry;
     /** How far the registry's clock is ahead of this machine's. */
     private Duration clockOffset = Duration.ZERO;
@@ -69,6 +67,7 @@ public final class CredentialMonitor implements BackgroundTask {
     CredentialMonitor(CallDispatcher dispatcher, Supervision supervision) {
         this.dispatcher = dispatcher;
         this.supervision = supervision;
+        this.loop = new Loop(supervision, new Checks());
         supervision.succeeded();
     }
 
@@ -84,13 +83,9 @@ public final class CredentialMonitor implements BackgroundTask {
 
     /** Records that the credential is about to be used. The first use starts the checks. */
     void recordUse(@Nullable String token) {
-        if (!started) {
-            synchronized (this) {
-                if (!started) {
-                    boolean isIssued = token != null && token.startsWith(Tokens.ISSUED_PREFIX);
-                    checkAfter(isIssued ? FIRST_TOKEN_CHECK_MS : FIRST_CHECK_MS);
-                }
-            }
+        if (!started.get() && started.compareAndSet(false, true)) {
+            boolean isIssued = token != null && token.startsWith(Tokens.ISSUED_PREFIX);
+            loop.wakeWithin(Duration.ofMillis(isIssued ? FIRST_TOKEN_CHECK_MS : FIRST_CHECK_MS));
         }
     }
 
@@ -99,7 +94,7 @@ public final class CredentialMonitor implements BackgroundTask {
         if (credentialRejected) {
             credentialRejected = false;
             supervision.succeeded();
-            checkAfter(RETRY_MS);
+            loop.retryWithin(Duration.ofMillis(RETRY_MS));
         }
     }
 
@@ -113,8 +108,9 @@ public final class CredentialMonitor implements BackgroundTask {
      * seconds after the first call, so only programs that end sooner, or make no calls, need this method.
      */
     public void checkNow() {
-        if (!dispatcher.isFake()) {
-            checkAfter(0);
+        if (!dispatcher.isFake() && !dispatcher.isClosed()) {
+            started.set(true);
+            loop.retryWithin(Duration.ZERO);
         }
     }
 
@@ -128,36 +124,39 @@ public final class CredentialMonitor implements BackgroundTask {
         }
     }
 
-    private synchronized void checkAfter(long delayMs) {
-        started = true;
-        long checkNumber = ++latestCheckNumber;
-        supervision.schedule(() -> check(checkNumber), TimeUnit.MILLISECONDS.toNanos(delayMs));
-    }
-
-    private void check(long checkNumber) {
-        synchronized (this) {
-            if (checkNumber != latestCheckNumber || checking) {
-                return;
+    private final class Checks implements Loop.Task {
+        @Override
+        public Duration step() {
+            WhoAmIResponse identity = dispatcher
+                    .callAnyRegion(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+                    .join();
+            Instant renewAt = updateExpiry(identity).renewAt(jitter);
+            if (renewAt != null && !now().isBefore(renewAt)) {
+                renew(identity);
             }
-            checking = true;
+            credentialRejected = false;
+            supervision.succeeded();
+            publishResult();
+            return Duration.ofMillis(intervalMs(false));
         }
-        var unused = dispatcher
-                .callAnyRegion(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
-                .thenCompose(this::renewIfDue)
-                .whenComplete((done, failure) -> onCheckComplete(failure));
+
+        @Override
+        public Duration onFailure(RegistryException problem, Duration backoff) {
+            boolean isRejected = problem.code() == ErrorCode.UNAUTHENTICATED;
+            credentialRejected = isRejected;
+            publishResult();
+            return Duration.ofMillis(isRejected ? AFTER_REFUSAL_MS : intervalMs(true));
+        }
     }
 
-    private CompletableFuture<Void> renewIfDue(WhoAmIResponse identity) {
-        Instant renewAt = updateExpiry(identity).renewAt(jitter);
-        if (renewAt == null || now().isBefore(renewAt)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return dispatcher
+    private void renew(WhoAmIResponse identity) {
+        TokenMutationResponse renewed = dispatcher
                 .callAnyRegion(AccessServiceGrpc.getRenewTokenMethod(), RenewTokenRequest.getDefaultInstance())
-                .thenAccept(renewed -> updateExpiry(identity.toBuilder()
-                        .clearTime()
-                        .setExpiresAt(renewed.getToken().getExpiresAt())
-                        .build()));
+                .join();
+        var unused = updateExpiry(identity.toBuilder()
+                .clearTime()
+                .setExpiresAt(renewed.getToken().getExpiresAt())
+                .build());
     }
 
     private synchronized CredentialExpiry updateExpiry(WhoAmIResponse identity) {
@@ -198,20 +197,9 @@ public final class CredentialMonitor implements BackgroundTask {
         return identity.hasExpiresAt() && remainingTime.toDays() < 1 ? remainingTime : null;
     }
 
-    private void onCheckComplete(@Nullable Throwable failure) {
-        RegistryException problem = failure == null ? null : Problems.of(failure);
-        if (problem == null) {
-            supervision.succeeded();
-        } else {
-            supervision.failed(problem);
-        }
-        String warning;
-        synchronized (this) {
-            checking = false;
-            credentialRejected = problem != null && problem.code() == ErrorCode.UNAUTHENTICATED;
-            checkAfter(credentialRejected ? AFTER_REFUSAL_MS : intervalMs(failure != null));
-            warning = dueWarning();
-        }
+    /** Warns of the expiry if that is due, and ends the wait for the first check. */
+    private void publishResult() {
+        String warning = dueWarning();
         if (warning != null && !dispatcher.isClosed()) {
             // The logger is not a field, so that a short command does not pay for initializing the logging.
             LoggerFactory.getLogger(MeshKitClient.class).warn("{}", warning);
@@ -221,7 +209,7 @@ public final class CredentialMonitor implements BackgroundTask {
     }
 
     /** Returns the delay until the next check: no later than the renewal time or a third of the remaining validity. */
-    private long intervalMs(boolean failed) {
+    private synchronized long intervalMs(boolean failed) {
         long intervalMs = failed ? RETRY_MS : INTERVAL_MAX_MS;
         Instant renewAt = expiry == null || failed ? null : expiry.renewAt(jitter);
         if (renewAt != null) {
@@ -234,7 +222,7 @@ public final class CredentialMonitor implements BackgroundTask {
     /**
      * Returns the expiry warning if one is due, otherwise null. It is due daily, and more often in the last two days.
      */
-    private @Nullable String dueWarning() {
+    private synchronized @Nullable String dueWarning() {
         String warning = status().map(CredentialStatus::warning).orElse(null);
         if (warning == null || now().isBefore(nextWarning)) {
             return null;

@@ -2,55 +2,62 @@ package io.meshkit.client;
 
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.PeerFitness;
-import io.meshkit.client.internal.supervision.Callback;
-import io.meshkit.client.internal.threads.Blocking;
-import io.meshkit.client.internal.threads.ClientThreads;
+import io.meshkit.client.internal.supervision.Loop;
+import io.meshkit.client.internal.supervision.Problems;
+import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerHealth;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
- * Writes an application's health metrics into its peer record (its entry in the registry), on behalf of a
- * {@link ServiceRegistration}. Each report is a Raft write, so changed values are sent at most once per lease TTL. A
- * change in whether the peer is fit to receive calls is sent immediately. Not thread-safe; it runs on the
- * registration's serial executor. The supplier runs on another thread, so that it cannot stop the registration.
+ * Writes an application's health metrics into its peer record, on behalf of a {@link ServiceRegistration}. Each report
+ * is a Raft write, so changed values are sent at most once per lease TTL. A change in whether the peer is fit to
+ * receive calls is sent immediately. One instance serves one lease.
  */
-final class HealthReporter {
-    private static final PeerHealth FAILING_HEALTH =
-            PeerHealth.newBuilder().setErrorRate(1).build();
-
-    /** How long a report waits for the supplier, before it uses the last value. */
-    private static final Duration SUPPLIER_TIMEOUT = Duration.ofSeconds(1);
+final class HealthReporter implements Loop.Task {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final MeshKitClient client;
-    private final Callback callback;
-    private final Supplier<PeerHealth> supplier;
+    private final HealthSampler sampler;
+    private final String peerId;
+    private final long leaseId;
     private final Duration ttl;
-    private PeerHealth lastReportedHealth = PeerHealth.getDefaultInstance();
-    private long reportedNanos;
-    private CompletableFuture<Void> sampling = CompletableFuture.completedFuture(null);
-    private volatile PeerHealth lastSample = PeerHealth.getDefaultInstance();
+    private final Supervision reports;
+    private PeerHealth lastReportedHealth;
+    private long reportedNanos = System.nanoTime();
 
-    HealthReporter(MeshKitClient client, Supplier<PeerHealth> supplier, Callback callback, Duration ttl) {
-        this.callback = callback;
+    private HealthReporter(
+            MeshKitClient client, HealthSampler sampler, Peer peer, long leaseId, Duration ttl, Supervision reports) {
         this.client = client;
-        this.supplier = supplier;
+        this.sampler = sampler;
+        this.peerId = peer.getId();
+        this.leaseId = leaseId;
         this.ttl = ttl;
+        this.reports = reports;
+        this.lastReportedHealth = peer.getHealth().toBuilder().clearReportedAt().build();
     }
 
-    /** Returns the peer record with the current health, for a new registration. */
-    Peer withCurrentHealth(Peer description) {
-        lastReportedHealth = sample();
-        reportedNanos = System.nanoTime();
-        return withTimestampedHealth(description, lastReportedHealth);
+    /** Reports the health of a peer that has just registered, until the supervision of its lease is closed. */
+    static void start(
+            MeshKitClient client, HealthSampler sampler, Peer peer, long leaseId, Duration ttl, Supervision lease) {
+        new Loop(lease.part(), new HealthReporter(client, sampler, peer, leaseId, ttl, lease.part()))
+                .wakeWithin(INTERVAL);
     }
 
-    /** Sends a report if one is due, and throws {@link io.meshkit.api.RegistryException} if that fails. */
-    void reportIfDue(String peerId, long leaseId) {
-        PeerHealth health = sample();
+    @Override
+    public Duration step() {
+        try {
+            reportIfDue(sampler.sample());
+            reports.succeeded();
+        } catch (RuntimeException e) {
+            // A conflict with another write is routine, and the next step repeats the report.
+            reports.failedBriefly(Problems.of(e));
+        }
+        return INTERVAL;
+    }
+
+    private void reportIfDue(PeerHealth health) {
         boolean due = System.nanoTime() - reportedNanos >= ttl.toNanos() && !health.equals(lastReportedHealth);
         if (!due && isFit(health) == isFit(lastReportedHealth)) {
             return;
@@ -76,38 +83,9 @@ final class HealthReporter {
         return PeerFitness.isFit(Peer.newBuilder().setHealth(health).build());
     }
 
-    private static Peer withTimestampedHealth(Peer peer, PeerHealth health) {
+    static Peer withTimestampedHealth(Peer peer, PeerHealth health) {
         return peer.toBuilder()
                 .setHealth(health.toBuilder().setReportedAt(Timestamps.fromMillis(System.currentTimeMillis())))
                 .build();
-    }
-
-    /** Reads the health, unless the supplier is still blocked in an earlier call. */
-    private PeerHealth sample() {
-        if (sampling.isDone()) {
-            sampling = CompletableFuture.runAsync(this::callSupplier, ClientThreads.CALLBACKS);
-            Blocking.awaitUninterruptibly(sampling, SUPPLIER_TIMEOUT);
-        }
-        return lastSample;
-    }
-
-    private void callSupplier() {
-        if (callback.invoke(() -> lastSample = clamp(supplier.get())) != null) {
-            lastSample = FAILING_HEALTH;
-        }
-    }
-
-    /** Clamps the health to the valid ranges, so that a bad value cannot prevent registration. */
-    private static PeerHealth clamp(PeerHealth health) {
-        return PeerHealth.newBuilder()
-                .setPending(Math.max(0, health.getPending()))
-                .setLatencyP99Ms(clamp(health.getLatencyP99Ms(), Double.MAX_VALUE))
-                .setErrorRate(clamp(health.getErrorRate(), 1))
-                .setBackpressure(clamp(health.getBackpressure(), 1))
-                .build();
-    }
-
-    private static double clamp(double value, double max) {
-        return value > 0 ? Math.min(value, max) : 0;
     }
 }

@@ -20,7 +20,6 @@ import io.meshkit.v1.WatchLeadershipsRequest;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -110,7 +109,7 @@ public class LeadershipApi {
         CompletableFuture<LeadershipHandle> result = new CompletableFuture<>();
         var unused = campaign.whenComplete((handle, failure) -> {
             if (failure != null) {
-                result.completeExceptionally(failure instanceof CompletionException ? failure.getCause() : failure);
+                result.completeExceptionally(Problems.unwrap(failure));
             } else if (!result.complete(handle)) {
                 var unusedRelease = handle.release();
             }

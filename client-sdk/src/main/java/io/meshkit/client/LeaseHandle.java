@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.shards.KeptLease;
 import io.meshkit.v1.LeaseStatus;
 import java.time.Duration;
 import java.util.function.Predicate;
@@ -31,9 +32,8 @@ public final class LeaseHandle implements BackgroundTask, AutoCloseable {
         return !remaining().isZero();
     }
 
-    /** Like {@link #isGood}, but the lease must last this much longer. Takes no lock. */
-    boolean isGoodFor(long nanos) {
-        return keeper.isGoodFor(lease, nanos);
+    KeptLease forWorker() {
+        return new KeptLease(nanos -> keeper.isGoodFor(lease, nanos), this::close);
     }
 
     /** Treats the lease as lost if the response to any later keep-alive fails this test. */

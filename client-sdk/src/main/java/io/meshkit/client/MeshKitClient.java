@@ -95,7 +95,8 @@ public class MeshKitClient implements AutoCloseable {
         this.dispatcher = dispatcher;
         this.watches = new Watches(dispatcher, dispatcher.supervisor());
         this.configReports = new ReportSender(
-                request -> callInternal(ConfigServiceGrpc.getReportConfigMethod(), request, settings),
+                request -> callInternal(ConfigServiceGrpc.getReportConfigMethod(), request, settings)
+                        .join(),
                 dispatcher.supervisor().start(TaskStatus.Kind.CONFIG_REPORTER, ""));
         dispatcher.onAuthenticated(configReports::onAuthenticated);
         this.leaseKeeper = new LeaseKeeper(

@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.client.internal.shards.KeptLease;
 import io.meshkit.client.internal.shards.OwnerContext;
 import io.meshkit.client.internal.shards.PeerReference;
 import io.meshkit.client.internal.supervision.Requests;
@@ -100,14 +101,11 @@ final class Ownership {
         }
 
         @Override
-        public LeaseHandle keepAlive(
+        public KeptLease keepAlive(
                 long id, Duration ttl, long sentNanos, LeaseListener listener, Supervision supervision) {
-            return client.leaseKeeper().startRenewing(id, ttl, sentNanos, listener, supervision);
-        }
-
-        @Override
-        public boolean lastsFor(LeaseHandle lease, long nanos) {
-            return lease.isGoodFor(nanos);
+            return client.leaseKeeper()
+                    .startRenewing(id, ttl, sentNanos, listener, supervision)
+                    .forWorker();
         }
 
         @Override

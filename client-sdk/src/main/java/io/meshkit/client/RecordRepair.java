@@ -3,9 +3,9 @@ package io.meshkit.client;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.supervision.Loop;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
-import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>It polls instead of watching, because a credential that may register a peer may not always watch it. The reads are
  * local, so that they put no load on the leader. A stale read does no harm, because the write is conditional.
  */
-final class RecordRepair {
+final class RecordRepair implements Loop.Task {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistration.class);
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(15);
 
@@ -46,7 +46,6 @@ final class RecordRepair {
             "admin_state_since");
 
     private final MeshKitClient client;
-    private final Supervision supervision;
     private final Peer description;
     private final long leaseId;
     private final Duration interval;
@@ -54,19 +53,16 @@ final class RecordRepair {
     private final Consumer<RegistryException> onFailed;
 
     /** The revision of the last record that could not be repaired, so that it causes only one warning. */
-    private volatile long failedRevision;
+    private long failedRevision;
 
-    /** @param supervision is closed when the lease is no longer the registration's, which ends the checks */
     RecordRepair(
             MeshKitClient client,
-            Supervision supervision,
             Peer description,
             long leaseId,
             Duration ttl,
             Consumer<String> onRepaired,
             Consumer<RegistryException> onFailed) {
         this.client = client;
-        this.supervision = supervision;
         this.description = description;
         this.leaseId = leaseId;
         this.interval = ttl.compareTo(INTERVAL_MAX) < 0 ? ttl : INTERVAL_MAX;
@@ -74,11 +70,13 @@ final class RecordRepair {
         this.onFailed = onFailed;
     }
 
-    void scheduleCheck() {
-        supervision.schedule(() -> ClientThreads.BACKGROUND.execute(this::check), interval.toNanos());
+    /** Checks the record at intervals until the supervision is closed. */
+    void start(Supervision supervision) {
+        new Loop(supervision, this).wakeWithin(interval);
     }
 
-    private void check() {
+    @Override
+    public Duration step() {
         try {
             GetPeerRequest request = GetPeerRequest.newBuilder()
                     .setId(description.getId())
@@ -93,10 +91,10 @@ final class RecordRepair {
             LOG.debug("failed to check the record of peer {}", description.getId(), e);
             if (Problems.of(e).code() == ErrorCode.FORBIDDEN) {
                 // Each further attempt would add a denied call to the audit history.
-                return;
+                return Loop.UNTIL_WOKEN;
             }
         }
-        scheduleCheck();
+        return interval;
     }
 
     private void repairIfChanged(Peer current) {

@@ -3,9 +3,9 @@ package io.meshkit.client;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.discovery.DiscoveryRights;
 import io.meshkit.client.internal.supervision.Callback;
+import io.meshkit.client.internal.supervision.Loop;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Blocking;
-import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.watches.ManagedListener;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
@@ -265,20 +265,12 @@ public final class ServiceCache implements BackgroundTask, AutoCloseable {
     private void start() {
         if (!started.get() && started.compareAndSet(false, true)) {
             rights.refresh();
-            pollLater();
+            new Loop(supervision.part(), this::poll).wakeWithin(pollInterval);
         }
-    }
-
-    private void pollLater() {
-        supervision.schedule(() -> ClientThreads.BACKGROUND.execute(this::poll), pollInterval.toNanos());
     }
 
     /** Refreshes the services that no watch covers, and evicts unused names that do not exist, to bound the cache. */
-    private void poll() {
-        if (closed) {
-            return;
-        }
-        pollLater();
+    private Duration poll() {
         rights.refresh();
         services.forEach((name, service) -> {
             if (!service.getAndClearUsed() && !service.exists()) {
@@ -292,6 +284,7 @@ public final class ServiceCache implements BackgroundTask, AutoCloseable {
             names.refresh();
         }
         watchRecords();
+        return pollInterval;
     }
 
     /** Watches service records and clusters while the credential may. Without that watch, the cache polls. */

@@ -7,11 +7,10 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.client.internal.supervision.Callback;
-import io.meshkit.client.internal.supervision.Problems;
+import io.meshkit.client.internal.supervision.Loop;
 import io.meshkit.client.internal.supervision.Requests;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.client.internal.threads.Blocking;
-import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerDown;
@@ -26,7 +25,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class ServiceRegistration implements BackgroundTask, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistration.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(1);
 
     /** How often a registration that was replaced checks whether the other process has left. */
     private static final Duration SUCCESSOR_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -56,27 +53,36 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
     private final Duration ttl;
     private final RegistrationCalls calls;
     private final Listener listener;
-    private final @Nullable HealthReporter health;
+    private final @Nullable HealthSampler health;
     private final Supervision supervision;
-    private final Supervision healthReports;
     private final Callback listenerCallback;
     private final Executor listenerExecutor;
+    private final Loop loop;
+    private volatile PeerDown closeReason = DownReasons.STOPPED;
 
-    /** Runs the steps of the registration, which wait for calls but never for the application's code. */
-    private final Executor serialExecutor = Callbacks.inOrder(ClientThreads.BACKGROUND);
-
-    /** Completes when the peer has left or that has failed; null until the registration is closed. */
-    private @Nullable CompletableFuture<?> deregistration;
-
-    private Peer peer;
+    // Guarded by this.
+    private Description description;
     private State state = State.REGISTERING;
+    private final List<Runnable> onRegisteredTasks = new ArrayList<>();
+
+    /** The last lease. A lost one stays, so that the task shows the loss until the peer is registered again. */
+    private @Nullable Lease lease;
 
     /** True if the last attempt was rejected because of the credential. */
     private boolean credentialRejected;
 
-    private volatile PeerDown closeReason = DownReasons.STOPPED;
-    private @Nullable LeaseHandle lease;
-    private final List<Runnable> onRegisteredTasks = new ArrayList<>();
+    /** Completes when the peer has left or that has failed; null until the registration is closed. */
+    private @Nullable CompletableFuture<?> deregistration;
+
+    /** @param version counts the application's updates */
+    private record Description(Peer peer, long version) {}
+
+    /**
+     * @param description what was registered with the lease
+     * @param loss completes with the reason if the lease is lost
+     */
+    private record Lease(
+            LeaseHandle handle, PeerLease grant, Description description, CompletableFuture<String> loss) {}
 
     /** The state of a registration. */
     public enum State {
@@ -116,18 +122,16 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
         Requests.requireId("peer id", peer.getId());
         Requests.requireTtl(ttl);
         this.client = client;
-        this.peer = peer;
+        this.description = new Description(peer, 0);
         this.peerId = peer.getId();
         this.ttl = ttl;
         this.calls = new RegistrationCalls(client, peerId, ttl);
         this.listener = Objects.requireNonNull(listener, "listener");
         this.supervision = client.supervisor().start(TaskStatus.Kind.REGISTRATION, peerId);
-        this.healthReports = supervision.part();
         this.listenerCallback = supervision.callback("the listener");
         this.listenerExecutor = client.callbacks().newSerialExecutor();
-        this.health = health == null
-                ? null
-                : new HealthReporter(client, health, supervision.callback("the health supplier"), ttl);
+        this.health = health == null ? null : new HealthSampler(health, supervision.callback("the health supplier"));
+        this.loop = new Loop(supervision, new Steps());
     }
 
     /** The same as {@link MeshKitClient#register(Peer, Duration)}. */
@@ -160,42 +164,15 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
 
     private ServiceRegistration begin() {
         // Warn if DNS or xDS cannot resolve a role with this name.
-        ServiceRules.nameWarning(peer.getRole()).ifPresent(LOG::warn);
+        ServiceRules.nameWarning(description.peer().getRole()).ifPresent(LOG::warn);
         client.registrations().add(this);
-        serialExecutor.execute(this::register);
-        if (health != null) {
-            scheduleHealthReport(health);
-        }
+        loop.wakeWithin(Duration.ZERO);
         supervision.onClientClose(() -> beginClosing(DownReasons.STOPPED, CLOSE_TIMEOUT));
         return this;
     }
 
     private void notifyListener(Runnable event) {
         listenerExecutor.execute(() -> listenerCallback.invoke(event));
-    }
-
-    private void scheduleHealthReport(HealthReporter reporter) {
-        supervision.schedule(() -> serialExecutor.execute(() -> reportHealth(reporter)), HEALTH_INTERVAL.toNanos());
-    }
-
-    private void reportHealth(HealthReporter reporter) {
-        LeaseHandle existing;
-        synchronized (this) {
-            if (state == State.CLOSED) {
-                return;
-            }
-            existing = state == State.REGISTERED ? lease : null;
-        }
-        try {
-            if (existing != null) {
-                reporter.reportIfDue(peerId, existing.id());
-            }
-            healthReports.succeeded();
-        } catch (RuntimeException e) {
-            healthReports.failedBriefly(Problems.of(e));
-        } finally {
-            scheduleHealthReport(reporter);
-        }
     }
 
     String peerId() {
@@ -222,7 +199,10 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
 
     /** The loss of the lease is handled after any call that is in flight, but must show at once. */
     private synchronized boolean isRegistering() {
-        return state == State.REGISTERING || (state == State.REGISTERED && lease != null && !lease.isGood());
+        return state == State.REGISTERING
+                || (state == State.REGISTERED
+                        && lease != null
+                        && !lease.handle().isGood());
     }
 
     @Override
@@ -244,125 +224,147 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
     }
 
     /** Changes the description, for example to another address or other labels; returns at once. */
-    public void update(Peer description) {
-        synchronized (this) {
-            if (!description.getId().equals(peer.getId())) {
-                throw new IllegalArgumentException(
-                        "cannot change the peer id; this registration is for " + peer.getId());
-            }
-            peer = description;
-            if (state == State.REFUSED) {
-                state = State.REGISTERING;
-                supervision.restart();
-            }
+    public synchronized void update(Peer description) {
+        if (!description.getId().equals(peerId)) {
+            throw new IllegalArgumentException("cannot change the peer id; this registration is for " + peerId);
         }
-        serialExecutor.execute(this::register);
-    }
-
-    private void register() {
-        Peer description;
-        synchronized (this) {
-            if (state == State.CLOSED || state == State.REPLACED || state == State.REFUSED) {
-                return;
-            }
-            description = peer;
-        }
-        try {
-            register(description, calls::registerOrReplace);
-        } catch (RuntimeException e) {
-            failed(Problems.of(e));
-        }
-    }
-
-    private void register(Peer description, Function<Peer, PeerMutationResponse> call) {
-        Peer peerWithHealth = health == null ? description : health.withCurrentHealth(description);
-        long sentNanos = client.clock().getAsLong();
-        Peer record = call.apply(peerWithHealth).getPeer();
-        long id = record.getLease().getId();
-        Supervision leaseSupervision = supervision.part();
-        LeaseHandle newLease = client.leaseKeeper()
-                .startRenewing(
-                        id,
-                        ttl,
-                        sentNanos,
-                        reason -> serialExecutor.execute(() -> lost(record.getLease(), reason)),
-                        leaseSupervision);
-        if (transitionTo(State.REGISTERED, newLease)) {
-            notifyListener(() -> listener.registered(record));
-            Consumer<String> onRepaired = change -> notifyListener(() -> listener.repaired(change));
-            new RecordRepair(client, leaseSupervision, description, id, ttl, onRepaired, this::notifyFailed)
-                    .scheduleCheck();
-        } else {
-            deregister(newLease, CLOSE_TIMEOUT);
-        }
-    }
-
-    /** Handles the loss of a lease, unless it is not the current one. */
-    private void lost(PeerLease ownLease, String reason) {
-        synchronized (this) {
-            if (state != State.REGISTERED || lease == null || lease.id() != ownLease.getId()) {
-                return;
-            }
+        this.description = new Description(description, this.description.version() + 1);
+        if (state == State.REFUSED) {
             state = State.REGISTERING;
+            supervision.restart();
         }
-        notifyListener(() -> listener.lost(reason));
-        reregisterUnlessReplaced(ownLease);
+        loop.retryWithin(Duration.ZERO);
     }
 
-    /** Registers again, unless the lease was lost to another process. */
-    private void reregisterUnlessReplaced(PeerLease ownLease) {
-        synchronized (this) {
-            if (state != State.REGISTERING) {
-                return;
-            }
-        }
-        try {
-            Peer existing = calls.findPeer();
-            if (existing != null && existing.hasLease() && isNewerLease(existing.getLease(), ownLease)) {
-                if (transitionTo(State.REPLACED, null)) {
-                    supervision.stopWhileReplaced(RegistryException.of(
-                            ErrorCode.ALREADY_EXISTS,
-                            "another process has registered as peer " + peerId
-                                    + ", so this one is no longer registered",
-                            "This is expected in a rolling update. Otherwise give each process its own peer id."));
-                    notifyListener(() -> listener.replaced(existing));
-                    scheduleSuccessorCheck();
+    /** Brings the registry in line with the description. An update or the loss of the lease wakes it. */
+    private final class Steps implements Loop.Task {
+        /** A lease that was lost, until it is known whether another process has taken the id. */
+        private @Nullable PeerLease lost;
+
+        @Override
+        public Duration step() {
+            State current;
+            Description wanted;
+            boolean isUpdated;
+            synchronized (ServiceRegistration.this) {
+                if (state == State.REGISTERED && lease != null && lease.loss().isDone()) {
+                    state = State.REGISTERING;
+                    lost = lease.grant();
+                    String reason = lease.loss().join();
+                    notifyListener(() -> listener.lost(reason));
                 }
-                return;
+                current = state;
+                wanted = description;
+                isUpdated = lease != null && lease.description().version() != wanted.version();
             }
-        } catch (RuntimeException e) {
-            retry(Problems.of(e), () -> reregisterUnlessReplaced(ownLease));
-            return;
+            switch (current) {
+                case REGISTERING -> {
+                    boolean isReplaced = lost != null && yieldToSuccessor(lost);
+                    // Asking again would mistake the lease of an attempt whose response was lost for a successor's.
+                    lost = null;
+                    if (!isReplaced) {
+                        registerOrReplace(wanted);
+                    }
+                }
+                case REGISTERED -> {
+                    if (isUpdated) {
+                        registerOrReplace(wanted);
+                    }
+                }
+                case REPLACED -> registerIfIdIsFree(wanted);
+                case REFUSED, CLOSED -> {}
+            }
+            return state() == State.REPLACED ? SUCCESSOR_CHECK_INTERVAL : Loop.UNTIL_WOKEN;
         }
-        register();
+
+        @Override
+        public Duration onFailure(RegistryException problem, Duration backoff) {
+            synchronized (ServiceRegistration.this) {
+                if (state == State.REPLACED || state == State.CLOSED) {
+                    LOG.debug("failed to register peer {}, which is {}", peerId, state, problem);
+                    return SUCCESSOR_CHECK_INTERVAL;
+                }
+                credentialRejected = Failures.isCredentialError(problem.code());
+            }
+            notifyListener(() -> listener.failed(problem, false));
+            return backoff;
+        }
     }
 
-    private void scheduleSuccessorCheck() {
-        supervision.schedule(
-                () -> serialExecutor.execute(this::registerIfIdIsFree), SUCCESSOR_CHECK_INTERVAL.toNanos());
+    /** Returns true if the lease was lost to another process, and enters the state REPLACED. */
+    private boolean yieldToSuccessor(PeerLease lost) {
+        Peer existing = calls.findPeer();
+        if (existing == null || !existing.hasLease() || !isNewerLease(existing.getLease(), lost)) {
+            return false;
+        }
+        if (transitionTo(State.REPLACED, null)) {
+            supervision.stopWhileReplaced(RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "another process has registered as peer " + peerId + ", so this one is no longer registered",
+                    "This is expected in a rolling update. Otherwise give each process its own peer id."));
+            notifyListener(() -> listener.replaced(existing));
+        }
+        return true;
     }
 
     /** Registers again if the process that took over the id is gone, but never replaces one that has come since. */
-    private void registerIfIdIsFree() {
-        Peer description;
-        synchronized (this) {
-            if (state != State.REPLACED) {
-                return;
-            }
-            description = peer;
+    private void registerIfIdIsFree(Description wanted) {
+        Peer existing = calls.findPeer();
+        if (existing == null) {
+            register(wanted, calls::register);
+        } else if (existing.getStatus() != PeerStatus.PEER_STATUS_ALIVE) {
+            register(wanted, peer -> calls.replace(existing, peer));
         }
+    }
+
+    private void registerOrReplace(Description wanted) {
         try {
-            Peer existing = calls.findPeer();
-            if (existing == null) {
-                register(description, calls::register);
-            } else if (existing.getStatus() != PeerStatus.PEER_STATUS_ALIVE) {
-                register(description, next -> calls.replace(existing, next));
+            register(wanted, calls::registerOrReplace);
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.INVALID_REQUEST || !refuse(wanted, e)) {
+                throw e;
             }
-        } catch (RuntimeException e) {
-            LOG.debug("failed to take back peer id {}; will retry", peerId, e);
         }
-        if (state() == State.REPLACED) {
-            scheduleSuccessorCheck();
+    }
+
+    /** Stops until the next update. Returns false if the application has already replaced the invalid description. */
+    private synchronized boolean refuse(Description invalid, RegistryException cause) {
+        if (invalid.version() != description.version() || !transitionTo(State.REFUSED, null)) {
+            return false;
+        }
+        supervision.stop(cause);
+        notifyListener(() -> listener.failed(cause, true));
+        return true;
+    }
+
+    private void register(Description wanted, Function<Peer, PeerMutationResponse> call) {
+        Peer peer =
+                health == null ? wanted.peer() : HealthReporter.withTimestampedHealth(wanted.peer(), health.sample());
+        long sentNanos = client.clock().getAsLong();
+        Peer record = call.apply(peer).getPeer();
+        long id = record.getLease().getId();
+        Supervision leaseSupervision = supervision.part();
+        CompletableFuture<String> loss = new CompletableFuture<>();
+        LeaseListener onLost = reason -> {
+            loss.complete(reason);
+            loop.retryWithin(Duration.ZERO);
+        };
+        LeaseHandle handle = client.leaseKeeper().startRenewing(id, ttl, sentNanos, onLost, leaseSupervision);
+        if (!transitionTo(State.REGISTERED, new Lease(handle, record.getLease(), wanted, loss))) {
+            deregister(handle, CLOSE_TIMEOUT);
+            return;
+        }
+        notifyListener(() -> listener.registered(record));
+        new RecordRepair(
+                        client,
+                        wanted.peer(),
+                        id,
+                        ttl,
+                        change -> notifyListener(() -> listener.repaired(change)),
+                        problem -> notifyListener(() -> listener.failed(problem, false)))
+                .start(leaseSupervision.part());
+        if (health != null) {
+            HealthReporter.start(client, health, peer, id, ttl, leaseSupervision);
         }
     }
 
@@ -376,39 +378,13 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
                         || Timestamps.compare(other.getGrantedAt(), ownLease.getGrantedAt()) > 0);
     }
 
-    /** Handles a failed registration attempt. It is retried unless the description is invalid. */
-    private void failed(RegistryException cause) {
-        if (cause.code() != ErrorCode.INVALID_REQUEST) {
-            retry(cause, this::register);
-        } else if (transitionTo(State.REFUSED, null)) {
-            supervision.stop(cause);
-            notifyFailed(cause);
-        }
-    }
-
-    private void notifyFailed(RegistryException cause) {
-        boolean isLast = cause.code() == ErrorCode.INVALID_REQUEST && state() == State.REFUSED;
-        notifyListener(() -> listener.failed(cause, isLast));
-    }
-
-    private void retry(RegistryException cause, Runnable step) {
-        synchronized (this) {
-            if (state == State.CLOSED) {
-                return;
-            }
-            credentialRejected = Failures.isCredentialError(cause.code());
-        }
-        supervision.retry(cause, () -> serialExecutor.execute(step));
-        notifyFailed(cause);
-    }
-
     /** Changes the state and the lease. Returns false if the registration is already closed. */
-    private synchronized boolean transitionTo(State next, @Nullable LeaseHandle newLease) {
+    private synchronized boolean transitionTo(State next, @Nullable Lease newLease) {
         if (state == State.CLOSED) {
             return false;
         }
-        if (lease != null && lease != newLease) {
-            lease.close();
+        if (lease != null) {
+            lease.handle().close();
         }
         if (state == State.REPLACED && next == State.REGISTERED) {
             supervision.restart();
@@ -418,7 +394,7 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
         lease = newLease;
         if (next == State.REGISTERED) {
             supervision.succeeded();
-            onRegisteredTasks.forEach(serialExecutor::execute);
+            onRegisteredTasks.forEach(ClientThreads.BACKGROUND::execute);
             onRegisteredTasks.clear();
         }
         notifyAll();
@@ -450,13 +426,13 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
             if (deregistration != null) {
                 return deregistration;
             }
-            LeaseHandle existing = state == State.REGISTERED ? lease : null;
+            LeaseHandle existing = state == State.REGISTERED && lease != null ? lease.handle() : null;
             closeReason = cause;
             transitionTo(State.CLOSED, null);
             supervision.close();
             // A registration in flight deregisters when it completes, which can take long in an outage.
-            CompletableFuture<Void> lastStep = CompletableFuture.runAsync(() -> {}, serialExecutor)
-                    .completeOnTimeout(null, CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            CompletableFuture<Void> lastStep =
+                    loop.currentStep().completeOnTimeout(null, CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             deregistration = existing == null
                     ? lastStep
                     : CompletableFuture.allOf(lastStep, client.release(() -> deregister(existing, timeout)));
@@ -468,9 +444,9 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
     private void deregister(LeaseHandle existing, Duration timeout) {
         existing.close();
         try {
-            new DownReport(client, closeReason, timeout).leave(peer.getId(), existing.id());
+            new DownReport(client, closeReason, timeout).leave(peerId, existing.id());
         } catch (RegistryException | IllegalStateException e) {
-            LOG.debug("failed to mark peer {} as left; its lease will expire", peer.getId(), e);
+            LOG.debug("failed to mark peer {} as left; its lease will expire", peerId, e);
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.joining.Pkcs10;
+import io.meshkit.client.internal.threads.FakeTime;
 import io.meshkit.v1.JoinResponse;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,10 +25,10 @@ class CertificateKeeperTest {
 
     private final List<String> reported = new ArrayList<>();
     private final Deque<Exception> failures = new ArrayDeque<>();
-    private Instant now = START;
+    private final FakeTime time = new FakeTime();
+    private final long startNanos = time.nanoTime();
+    private Duration clockAdjustment = Duration.ZERO;
     private Instant issued = START;
-    private Duration pause;
-    private Runnable next;
     private double random;
     private boolean listenerThrows;
 
@@ -47,7 +48,7 @@ class CertificateKeeperTest {
             if (failure instanceof RuntimeException e) {
                 throw e;
             }
-            issued = now;
+            issued = now();
             return new JoinedIdentity(Pkcs10.newKeys(), JoinResponse.getDefaultInstance());
         }
     };
@@ -55,7 +56,7 @@ class CertificateKeeperTest {
     private final CertificateKeeper.Listener listener = new CertificateKeeper.Listener() {
         @Override
         public void renewed(JoinedIdentity identity) {
-            reported.add("renewed after " + Duration.between(START, now));
+            reported.add("renewed after " + Duration.between(START, now()));
             if (listenerThrows) {
                 throw new AssertionError("thrown by the test");
             }
@@ -71,29 +72,19 @@ class CertificateKeeperTest {
         return new CertificateKeeper(
                 subject,
                 listener,
-                () -> now,
+                this::now,
                 () -> random,
-                (time, task) -> {
-                    pause = time;
-                    next = task;
-                },
-                () -> next = null,
-                Unscheduled.supervision(TaskStatus.Kind.CERTIFICATE_KEEPER),
+                () -> {},
+                FakeSupervision.start(TaskStatus.Kind.CERTIFICATE_KEEPER, time),
                 Runnable::run);
     }
 
-    /** What was scheduled happens. */
-    private void step() {
-        Runnable task = next;
-        next = null;
-        now = now.plus(pause);
-        task.run();
+    private Instant now() {
+        return START.plusNanos(time.nanoTime() - startNanos).plus(clockAdjustment);
     }
 
     private void runUntil(Instant end) {
-        while (next != null && !now.plus(pause).isAfter(end)) {
-            step();
-        }
+        time.pass(Duration.between(now(), end));
     }
 
     private static RegistryException refusal(ErrorCode code) {
@@ -107,7 +98,8 @@ class CertificateKeeperTest {
 
             assertThat(reported).containsExactly("renewed after PT6H", "renewed after PT12H");
         }
-        assertThat(next).as("after the end").isNull();
+        time.pass(LIFE);
+        assertThat(reported).as("after the end").hasSize(2);
     }
 
     @Test
@@ -134,10 +126,8 @@ class CertificateKeeperTest {
     @Test
     void clock_isLookedAtEveryHour() {
         start();
-        step();
-        assertThat(pause).isEqualTo(CertificateKeeper.CHECK_INTERVAL_MAX);
-        now = now.plus(Duration.ofHours(9));
-        step();
+        clockAdjustment = Duration.ofHours(9);
+        time.pass(CertificateKeeper.CHECK_INTERVAL_MAX);
 
         assertThat(reported).hasSize(1);
     }
@@ -149,12 +139,12 @@ class CertificateKeeperTest {
         start();
         runUntil(START.plus(Duration.ofHours(6)));
         assertThat(reported).containsExactly("NO_QUORUM");
-        assertThat(pause).isEqualTo(CertificateKeeper.PAUSE_MAX);
-        now = START.plus(LIFE).minusSeconds(70);
-        step();
+        clockAdjustment = Duration.ofHours(4).minusSeconds(70);
+        time.pass(CertificateKeeper.PAUSE_MAX.minusMillis(1));
+        assertThat(reported).containsExactly("NO_QUORUM");
+        time.pass(CertificateKeeper.PAUSE_MIN);
         assertThat(reported).containsExactly("NO_QUORUM", "INTERNAL");
-        assertThat(pause).isEqualTo(CertificateKeeper.PAUSE_MIN);
-        step();
+        time.pass(Duration.ofMillis(1));
 
         assertThat(reported).hasSize(3);
         assertThat(reported.get(2)).startsWith("renewed");
@@ -164,14 +154,12 @@ class CertificateKeeperTest {
     void refusal_isTheEnd() {
         for (ErrorCode code : List.of(ErrorCode.UNAUTHENTICATED, ErrorCode.FORBIDDEN)) {
             reported.clear();
-            now = START;
-            issued = START;
+            issued = now();
             failures.add(refusal(code));
             start();
-            runUntil(START.plus(LIFE));
+            time.pass(LIFE.multipliedBy(2));
 
             assertThat(reported).containsExactly(code + ", the last");
-            assertThat(next).isNull();
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.threads.FakeTime;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
@@ -46,7 +47,7 @@ class LeaseKeeperTest {
                         heard.add("lost: " + reason);
                     }
                 },
-                Unscheduled.supervision(TaskStatus.Kind.LEASE));
+                FakeSupervision.start(TaskStatus.Kind.LEASE, new FakeTime()));
     }
 
     private void pass(long ms) {

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** A node on which peers have leases and scopes have leaders, by the rules of the registry; leases end when a test says so. */
 final class LeasingNode implements AutoCloseable {
@@ -33,6 +34,7 @@ final class LeasingNode implements AutoCloseable {
     private final Set<Long> leases = new HashSet<>();
     private long grants;
     private long revision;
+    private Consumer<Peer> beforeRegistration = _ -> {};
 
     LeasingNode(TestTls tls) {
         node = new FakeNode("node-1", tls);
@@ -53,6 +55,11 @@ final class LeasingNode implements AutoCloseable {
 
     Endpoint endpoint() {
         return node.endpoint();
+    }
+
+    /** Sets a step that sees each peer before it is registered, and may refuse it. */
+    synchronized void beforeRegistration(Consumer<Peer> step) {
+        beforeRegistration = step;
     }
 
     synchronized Peer peer(String id) {
@@ -88,6 +95,7 @@ final class LeasingNode implements AutoCloseable {
 
     private synchronized PeerMutationResponse register(RegisterPeerRequest request) {
         Peer asked = request.getPeer();
+        beforeRegistration.accept(asked);
         Peer held = peers.get(asked.getId());
         String wanted = request.getOptions().getIfMatch();
         if (held != null) {

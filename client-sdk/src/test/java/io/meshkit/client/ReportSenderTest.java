@@ -6,7 +6,7 @@ import io.meshkit.api.ConfigReportLimits;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.config.ReportSender;
-import io.meshkit.client.internal.supervision.Supervisor;
+import io.meshkit.client.internal.threads.FakeTime;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReleaseState;
@@ -15,31 +15,33 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.ReportConfigRequest;
 import io.meshkit.v1.ReportConfigResponse;
 import io.omnirelay.internal.config.InstanceIdentity;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.Queue;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When reports are sent. The test runs the timers and answers the calls itself. */
+/** When reports are sent. The test moves the clock, and decides how each call ends. */
 class ReportSenderTest {
-    private record Timer(Runnable task, long delayMs) {}
+    private static final Duration STEP = Duration.ofMillis(10);
+    private static final Duration LONG = Duration.ofHours(1);
 
-    private final List<Timer> timers = new ArrayList<>();
+    private final FakeTime time = new FakeTime();
     private final List<ReportConfigRequest> requests = new ArrayList<>();
-    private CompletableFuture<ReportConfigResponse> answer = new CompletableFuture<>();
+
+    /** The outcomes of the next calls. Further calls succeed, and ask for an interval of 30 s. */
+    private final Queue<Supplier<ReportConfigResponse>> answers = new ArrayDeque<>();
+
     private final ReportSender sender = new ReportSender(
             request -> {
                 requests.add(request);
-                answer = new CompletableFuture<>();
-                return answer;
+                return answers.isEmpty() ? accepted(30_000) : answers.remove().get();
             },
-            new Supervisor(
-                            (task, nanos) -> timers.add(new Timer(task, TimeUnit.NANOSECONDS.toMillis(nanos))),
-                            RetryPolicy.DEFAULT)
-                    .start(TaskStatus.Kind.CONFIG_REPORTER, ""));
+            FakeSupervision.start(TaskStatus.Kind.CONFIG_REPORTER, time));
     private final ConfigReporter reporter = new ConfigReporter(sender, new InstanceIdentity("x", Map.of()));
 
     private static ConfigDocument document(String name, long revision) {
@@ -49,22 +51,28 @@ class ReportSenderTest {
                 .build();
     }
 
-    /** Runs all timers, and returns the delay of the last one. */
-    private long fire() {
-        List<Timer> due = List.copyOf(timers);
-        timers.clear();
-        due.forEach(timer -> timer.task().run());
-        return due.get(due.size() - 1).delayMs();
+    /** Moves the clock to the next call, and returns how many milliseconds that has taken. */
+    private long awaitCall() {
+        int before = requests.size();
+        long ms = 0;
+        while (requests.size() == before) {
+            assertThat(ms).as("the time without a call").isLessThan(LONG.toMillis());
+            time.pass(STEP);
+            ms += STEP.toMillis();
+        }
+        return ms;
     }
 
-    private void accept() {
-        answer.complete(ReportConfigResponse.newBuilder()
-                .setInterval(RegistryException.millis(30_000))
-                .build());
+    private static ReportConfigResponse accepted(long intervalMs) {
+        return ReportConfigResponse.newBuilder()
+                .setInterval(RegistryException.millis(intervalMs))
+                .build();
     }
 
-    private void fail(ErrorCode code) {
-        answer.completeExceptionally(RegistryException.of(code, "failed", ""));
+    private void failNext(ErrorCode code) {
+        answers.add(() -> {
+            throw RegistryException.of(code, "failed", "");
+        });
     }
 
     private List<Long> lastSent() {
@@ -78,94 +86,89 @@ class ReportSenderTest {
     void changes_shareACall_whichIsRepeatedAtTheInterval() {
         reporter.applied(document("a", 1));
         reporter.applied(document("b", 2));
-        assertThat(fire()).isLessThan(1_000);
-        accept();
+        assertThat(awaitCall()).isLessThan(1_000);
         reporter.applied(document("a", 1));
 
-        assertThat(fire()).isBetween(24_000L, 30_000L);
+        assertThat(awaitCall()).isBetween(24_000L, 30_000L);
         assertThat(requests).hasSize(2);
         assertThat(lastSent()).containsExactly(1L, 2L);
     }
 
     @Test
     void changeDuringACall_isSentAfterIt() {
+        answers.add(() -> {
+            reporter.applied(document("a", 2));
+            return accepted(30_000);
+        });
         reporter.applied(document("a", 1));
-        fire();
-        reporter.applied(document("a", 2));
-        assertThat(timers).isEmpty();
-        accept();
+        awaitCall();
+        assertThat(lastSent()).containsExactly(1L);
 
-        assertThat(fire()).isLessThan(1_000);
+        assertThat(awaitCall()).isLessThan(1_000);
         assertThat(lastSent()).containsExactly(2L);
     }
 
     @Test
     void closedReporter_removesItsReportsOnce() {
         reporter.applied(document("a", 1));
-        fire();
-        accept();
+        awaitCall();
         reporter.close();
         reporter.applied(document("a", 2));
-        fire();
-        accept();
+        time.pass(LONG);
 
         assertThat(requests).hasSize(2);
         assertThat(lastSent()).containsExactly(0L);
-        assertThat(timers).isEmpty();
     }
 
     @Test
     void failingServer_isAskedRarely_andNotAtClose() {
+        long lastPauseMs = 0;
         for (int i = 1; i <= 7; i++) {
+            failNext(ErrorCode.INTERNAL);
             reporter.applied(document("a", i));
-            fire();
-            fail(ErrorCode.INTERNAL);
+            lastPauseMs = awaitCall();
         }
-        sender.close();
+        sender.close().join();
+        time.pass(LONG);
 
-        assertThat(fire()).isBetween(24_000L, 30_000L);
+        assertThat(lastPauseMs).isBetween(15_000L, 30_000L);
         assertThat(requests).hasSize(7);
     }
 
     @Test
     void refusedCredential_pausesReports_untilADocumentIsReadAgain() {
+        failNext(ErrorCode.UNAUTHENTICATED);
         reporter.applied(document("a", 1));
-        fire();
-        fail(ErrorCode.UNAUTHENTICATED);
-        assertThat(timers.get(0).delayMs()).isGreaterThan(400_000);
+        time.pass(Duration.ofSeconds(400));
+        assertThat(requests).hasSize(1);
 
         reporter.applied(document("a", 1));
 
-        assertThat(fire()).isLessThan(1_000);
-        assertThat(requests).hasSize(2);
+        assertThat(awaitCall()).isLessThan(1_000);
     }
 
     @Test
     void refusedCredential_pausesReports_untilAnotherCallSucceeds() {
+        failNext(ErrorCode.UNAUTHENTICATED);
         reporter.applied(document("a", 1));
-        fire();
-        fail(ErrorCode.UNAUTHENTICATED);
+        awaitCall();
         assertThat(reporter.taskStatus().state()).isEqualTo(TaskStatus.State.RETRYING);
 
         sender.onAuthenticated();
-        assertThat(fire()).isLessThan(10_000);
-        accept();
+
+        assertThat(awaitCall()).isLessThan(10_000);
         assertThat(reporter.taskStatus().state()).isEqualTo(TaskStatus.State.RUNNING);
     }
 
     @Test
     void lostRemoval_isRepeated() {
         reporter.applied(document("a", 1));
-        fire();
-        accept();
+        awaitCall();
 
+        failNext(ErrorCode.NO_QUORUM);
         reporter.close();
-        fire();
-        fail(ErrorCode.NO_QUORUM);
-        fire();
-        accept();
+        time.pass(LONG);
 
-        fire();
         assertThat(requests).hasSize(3);
         assertThat(lastSent()).containsExactly(0L);
     }
@@ -173,20 +176,17 @@ class ReportSenderTest {
     @Test
     void shortestIntervalOfAllBatches_isObeyed() {
         IntStream.rangeClosed(0, ConfigReportLimits.REPORTS_MAX).forEach(i -> reporter.applied(document("d" + i, 1)));
-        fire();
-        answer.complete(ReportConfigResponse.newBuilder()
-                .setInterval(RegistryException.millis(5_000))
-                .build());
-        accept();
+        answers.add(() -> accepted(5_000));
+        awaitCall();
+        assertThat(requests).hasSize(2);
 
-        assertThat(fire()).isLessThanOrEqualTo(5_000);
+        assertThat(awaitCall()).isLessThanOrEqualTo(5_000);
     }
 
     @Test
     void newRelease_isAcknowledgedAtOnce_withTheHealthFromBeforeIt() {
         reporter.peer("web-1").healthCheck(() -> false).applied(document("a", 1));
-        fire();
-        accept();
+        awaitCall();
 
         var unused = reporter.select(document("a", 5).toBuilder()
                 .setRelease(ConfigRelease.newBuilder()
@@ -194,7 +194,7 @@ class ReportSenderTest {
                         .setCandidate(RecordMeta.newBuilder().setModRevision(5)))
                 .build());
 
-        assertThat(fire()).isLessThan(1_000);
+        assertThat(awaitCall()).isLessThan(1_000);
         ConfigReport report = requests.getLast().getReports(0);
         reporter.close();
         assertThat(List.<Object>of(

@@ -11,6 +11,7 @@ import io.meshkit.v1.RecordMeta;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,6 +124,23 @@ class ServiceRegistrationTest {
             registration.update(peer("v2"));
             assertThat(reported.events.take()).isEqualTo("registered v2");
             assertThat(node.peer("orders-1").getMeta().getLabelsMap()).containsEntry("tier", "1");
+        }
+    }
+
+    @Test
+    void update_whileTheInvalidDescriptionIsBeingRefused_isRegistered() throws Exception {
+        CompletableFuture<ServiceRegistration> started = new CompletableFuture<>();
+        node.beforeRegistration(peer -> {
+            if (peer.getRole().equals("invalid")) {
+                started.join().update(peer("valid"));
+                throw RegistryException.invalid("the role is invalid", "");
+            }
+        });
+        try (ServiceRegistration registration = ServiceRegistration.start(client, peer("invalid"), TTL)) {
+            started.complete(registration);
+
+            assertThat(registration.awaitRegistered(Duration.ofSeconds(30))).isTrue();
+            assertThat(node.peer("orders-1").getRole()).isEqualTo("valid");
         }
     }
 

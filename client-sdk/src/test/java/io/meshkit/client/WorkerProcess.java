@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.shards.KeptLease;
 import io.meshkit.client.internal.shards.OwnerContext;
 import io.meshkit.client.internal.shards.PeerReference;
 import io.meshkit.client.internal.supervision.Supervision;
@@ -71,7 +72,11 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerReference {
 
     ShardOwner own(ShardOwnerOptions options) {
         Supervision supervision = new Supervisor(
-                        this::schedule, world::nanoTime, WorkerProcess::backoffNanos, (message, cause) -> {})
+                        this::schedule,
+                        Runnable::run,
+                        world::nanoTime,
+                        WorkerProcess::backoffNanos,
+                        (message, cause) -> {})
                 .start(TaskStatus.Kind.SHARD_OWNER, ShardRegistry.NAMESPACE);
         ShardOwner owner = new ShardOwner(this, supervision, this, ShardRegistry.NAMESPACE, this, options);
         owner.start();
@@ -167,14 +172,8 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerReference {
     }
 
     @Override
-    public LeaseHandle keepAlive(
-            long id, Duration ttl, long sentNanos, LeaseListener listener, Supervision supervision) {
-        return keeper.startRenewing(id, ttl, sentNanos, listener, supervision);
-    }
-
-    @Override
-    public boolean lastsFor(LeaseHandle lease, long nanos) {
-        return lease.isGoodFor(nanos);
+    public KeptLease keepAlive(long id, Duration ttl, long sentNanos, LeaseListener listener, Supervision supervision) {
+        return keeper.startRenewing(id, ttl, sentNanos, listener, supervision).forWorker();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.shards.KeptLease;
 import io.meshkit.client.internal.shards.OwnerContext;
 import io.meshkit.client.internal.shards.PeerReference;
 import io.meshkit.client.internal.supervision.Supervision;
@@ -28,6 +29,7 @@ public abstract class SimulatedOwnerContext implements OwnerContext {
         options.validate();
         Supervision supervision = new Supervisor(
                         this::schedule,
+                        Runnable::run,
                         this::nanoTime,
                         round -> TimeUnit.MILLISECONDS.toNanos(Math.min(1_000, 20L << Math.min(round, 6))),
                         (message, cause) -> {})
@@ -49,14 +51,9 @@ public abstract class SimulatedOwnerContext implements OwnerContext {
     }
 
     @Override
-    public final LeaseHandle keepAlive(
+    public final KeptLease keepAlive(
             long id, Duration ttl, long sentNanos, LeaseListener listener, Supervision supervision) {
-        return keeper.startRenewing(id, ttl, sentNanos, listener, supervision);
-    }
-
-    @Override
-    public final boolean lastsFor(LeaseHandle lease, long nanos) {
-        return lease.isGoodFor(nanos);
+        return keeper.startRenewing(id, ttl, sentNanos, listener, supervision).forWorker();
     }
 
     @Override

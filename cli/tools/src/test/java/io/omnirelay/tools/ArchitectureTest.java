@@ -450,16 +450,21 @@ class ArchitectureTest {
     }
 
     /**
-     * The user docs show both the SDK's entry points and the types that the code behind them uses, such as ShardHandler,
-     * in one package. Only moving all that code into the same package would remove this exception.
+     * The user docs show the SDK's entry points in the same package as the values and listeners that they pass on, such
+     * as ShardHandler. The code behind the entry points may use only those, and they must not lead back to it.
      */
     @Test
     void packages_haveNoCycles() {
+        DescribedPredicate<JavaClass> internal = resideInAPackage("io.meshkit.client.internal..");
+        DescribedPredicate<JavaClass> valuesAndListeners = resideInAPackage("io.meshkit.client")
+                .and(DescribedPredicate.describe(
+                        "independent of the internal packages",
+                        type -> type.getTransitiveDependenciesFromSelf().stream()
+                                .noneMatch(dependency -> internal.test(dependency.getTargetClass()))));
         slices().matching("io.(**)")
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(
-                        resideInAPackage("io.meshkit.client.internal.."), resideInAPackage("io.meshkit.client"))
+                .ignoreDependency(internal, valuesAndListeners)
                 .check(CLASSES);
     }
 

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -195,7 +194,7 @@ public final class CallTask<Q extends Message, R extends Message>
             } else {
                 attempt.cancel();
                 if (failure != null) {
-                    failLocally(failure instanceof CompletionException ? failure.getCause() : failure);
+                    failLocally(Problems.unwrap(failure));
                 }
             }
         });

@@ -1,27 +1,29 @@
 package io.meshkit.client.internal.config;
 
-import com.google.protobuf.Duration;
+import com.google.protobuf.util.Durations;
 import io.meshkit.api.ConfigReportLimits;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.RetryPolicy;
 import io.meshkit.client.TaskStatus;
 import io.meshkit.client.internal.calls.Failures;
-import io.meshkit.client.internal.supervision.Problems;
+import io.meshkit.client.internal.supervision.Backoff;
+import io.meshkit.client.internal.supervision.Loop;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.v1.ConfigReport;
 import io.meshkit.v1.ReportConfigRequest;
 import io.meshkit.v1.ReportConfigResponse;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a client's config reports to the registry. A report says which version of a config document this instance has
@@ -34,14 +36,17 @@ public final class ReportSender {
     /** Changes within this time are sent in one call. */
     private static final long LINGER_MS = 50;
 
-    private static final long PAUSE_MIN_MS = 1_000;
-    private static final long PAUSE_MAX_MS = 30_000;
+    private static final long INTERVAL_MIN_MS = 1_000;
+
+    /** Reports are not urgent, and a whole fleet sends them, so they back off further than calls do. */
+    private static final RetryPolicy BACKOFF =
+            new RetryPolicy(Duration.ofSeconds(1), Duration.ofSeconds(30), RetryPolicy.DEFAULT.attemptTimeout());
 
     /** The delay after a credential is rejected. It is long because each such call is audited as a denial. */
     private static final long REFUSED_PAUSE_MS = 600_000;
 
     /** The delay once another call has shown that a rejected credential was replaced. */
-    private static final long NEW_CREDENTIAL_PAUSE_MS = 5_000;
+    private static final Duration NEW_CREDENTIAL_PAUSE = Duration.ofSeconds(5);
 
     private record Key(long reporter, String document) {}
 
@@ -52,32 +57,31 @@ public final class ReportSender {
         }
     }
 
-    private final Function<ReportConfigRequest, CompletableFuture<ReportConfigResponse>> call;
+    private final Function<ReportConfigRequest, ReportConfigResponse> call;
     private final Supervision supervision;
     private final Supervision capacity;
-    private volatile boolean awaitingNewCredential;
+    private final Loop loop;
+    private final AtomicBoolean awaitingNewCredential = new AtomicBoolean();
 
     // Guarded by this.
     private final Map<Key, Item> items = new LinkedHashMap<>();
-    private CompletableFuture<?> currentSend = CompletableFuture.completedFuture(null);
-    /** The id of the most recently started timer, which is the only one that may send. */
-    private long latestTimerId;
-
     private boolean hasChanged;
     private boolean hasSent;
     private boolean credentialRejected;
-
     private boolean closed;
+
     /** The maximum random delay, set by the registry, that is added before a change is sent. */
     private long jitterMs;
-    /** The current retry delay, which is 0 unless the last send failed. */
-    private long pauseMs;
 
-    public ReportSender(
-            Function<ReportConfigRequest, CompletableFuture<ReportConfigResponse>> call, Supervision supervision) {
+    /** The number of calls that have failed in a row. */
+    private int failures;
+
+    /** @param call sends one request, and waits for the response */
+    public ReportSender(Function<ReportConfigRequest, ReportConfigResponse> call, Supervision supervision) {
         this.call = call;
         this.supervision = supervision;
         this.capacity = supervision.part();
+        this.loop = new Loop(supervision, new Reports());
         supervision.succeeded();
     }
 
@@ -87,13 +91,8 @@ public final class ReportSender {
 
     /** Records that a node has accepted the credential, which ends the long pause after it was rejected. */
     public void onAuthenticated() {
-        if (awaitingNewCredential) {
-            synchronized (this) {
-                if (awaitingNewCredential && currentSend.isDone()) {
-                    awaitingNewCredential = false;
-                    sendIn(NEW_CREDENTIAL_PAUSE_MS);
-                }
-            }
+        if (awaitingNewCredential.get() && awaitingNewCredential.compareAndSet(true, false)) {
+            loop.retryWithin(NEW_CREDENTIAL_PAUSE);
         }
     }
 
@@ -116,35 +115,30 @@ public final class ReportSender {
         if (credentialRejected && !item.isRemoval()) {
             // The application has read a document, so its credential works again.
             credentialRejected = false;
-            pauseMs = 0;
-            hasChanged = false;
-        } else if (!isNew) {
-            return;
+            failures = 0;
+            hasChanged = true;
+            loop.retryWithin(lingerTime());
+        } else if (isNew && !hasChanged) {
+            hasChanged = true;
+            loop.wakeWithin(lingerTime());
         }
-        if (!hasChanged && currentSend.isDone() && pauseMs == 0) {
-            sendSoon();
-        }
-        hasChanged = true;
     }
 
-    /** Removes all reports from the registry. After a failed call they are left to expire, unless a release would take that for a crash. */
-    public CompletableFuture<?> close() {
-        CompletableFuture<?> pendingSend;
-        List<Item> removals;
-        synchronized (this) {
-            boolean shouldSendRemovals = !closed
-                    && hasSent
-                    && (pauseMs == 0
-                            || items.values().stream()
-                                    .anyMatch(item -> item.report().getReleaseRevision() > 0));
-            closed = true;
-            if (!shouldSendRemovals) {
-                return CompletableFuture.completedFuture(null);
-            }
-            pendingSend = currentSend;
-            removals = items.values().stream().map(ReportSender::removalOf).toList();
+    /**
+     * Removes all reports from the registry. After a failed call they are left to expire, unless a release would take
+     * that for a crash.
+     */
+    public synchronized CompletableFuture<?> close() {
+        boolean isInRelease =
+                items.values().stream().anyMatch(item -> item.report().getReleaseRevision() > 0);
+        boolean shouldSendRemovals = !closed && hasSent && (failures == 0 || isInRelease);
+        closed = true;
+        if (!shouldSendRemovals) {
+            return CompletableFuture.completedFuture(null);
         }
-        return pendingSend.thenCompose(_ -> send(removals));
+        List<Item> removals =
+                items.values().stream().map(ReportSender::removalOf).toList();
+        return loop.currentStep().thenApplyAsync(_ -> send(removals), ClientThreads.BACKGROUND);
     }
 
     private static Key keyOf(ConfigReport report) {
@@ -173,46 +167,62 @@ public final class ReportSender {
         return report.toBuilder().setExited(isExiting).build();
     }
 
-    private void sendSoon() {
-        sendIn(LINGER_MS + ThreadLocalRandom.current().nextLong(jitterMs + 1));
+    private Duration lingerTime() {
+        return Duration.ofMillis(LINGER_MS + ThreadLocalRandom.current().nextLong(jitterMs + 1));
     }
 
-    private void sendIn(long delayMs) {
-        long timerId = ++latestTimerId;
-        supervision.schedule(() -> sendAll(timerId), TimeUnit.MILLISECONDS.toNanos(delayMs));
-    }
-
-    private void sendAll(long timerId) {
-        List<Item> itemsToSend;
-        CompletableFuture<Void> sendFuture = new CompletableFuture<>();
-        synchronized (this) {
-            if (closed || timerId != latestTimerId) {
-                return;
+    private final class Reports implements Loop.Task {
+        @Override
+        public Duration step() {
+            List<Item> sent;
+            synchronized (ReportSender.this) {
+                if (closed) {
+                    return Loop.UNTIL_WOKEN;
+                }
+                sent = List.copyOf(items.values());
+                hasChanged = false;
+                hasSent = true;
             }
-            itemsToSend = new ArrayList<>(items.values());
-            hasChanged = false;
-            hasSent = true;
-            awaitingNewCredential = false;
-            currentSend = sendFuture;
+            awaitingNewCredential.set(false);
+            ReportConfigResponse response = send(sent);
+            reportCapacity(response);
+            synchronized (ReportSender.this) {
+                // A removal is repeated until it has arrived, because a release takes a leftover report for a crash.
+                sent.stream().filter(Item::isRemoval).forEach(item -> items.remove(keyOf(item.report()), item));
+                failures = 0;
+                credentialRejected = false;
+                jitterMs = Math.max(0, Durations.toMillis(response.getJitter()));
+                return items.isEmpty()
+                        ? Loop.UNTIL_WOKEN
+                        : withJitter(Math.max(INTERVAL_MIN_MS, Durations.toMillis(response.getInterval())));
+            }
         }
-        var unused = send(itemsToSend)
-                .whenComplete((response, failure) -> onSendComplete(sendFuture, itemsToSend, response, failure));
+
+        @Override
+        public Duration onFailure(RegistryException problem, Duration backoff) {
+            synchronized (ReportSender.this) {
+                int round = failures++;
+                credentialRejected = Failures.isCredentialError(problem.code());
+                awaitingNewCredential.set(problem.code() == ErrorCode.UNAUTHENTICATED);
+                return credentialRejected
+                        ? withJitter(REFUSED_PAUSE_MS)
+                        : Duration.ofNanos(Backoff.nanos(BACKOFF, round));
+            }
+        }
     }
 
-    private CompletableFuture<ReportConfigResponse> send(List<Item> itemsToSend) {
-        var result = CompletableFuture.completedFuture(ReportConfigResponse.getDefaultInstance());
+    private ReportConfigResponse send(List<Item> itemsToSend) {
+        ReportConfigResponse result = ReportConfigResponse.getDefaultInstance();
         for (int from = 0; from < itemsToSend.size(); from += ConfigReportLimits.REPORTS_MAX) {
-            List<Item> batch =
-                    itemsToSend.subList(from, Math.min(itemsToSend.size(), from + ConfigReportLimits.REPORTS_MAX));
-            result =
-                    result.thenCompose(earlier -> call.apply(requestOf(batch)).thenApply(next -> merge(earlier, next)));
+            int to = Math.min(itemsToSend.size(), from + ConfigReportLimits.REPORTS_MAX);
+            result = merge(result, call.apply(requestOf(itemsToSend.subList(from, to))));
         }
         return result;
     }
 
     /** Only some batches may have a document with a release, and the shortest interval counts for all. */
     private static ReportConfigResponse merge(ReportConfigResponse earlier, ReportConfigResponse next) {
-        boolean isShorter = earlier.hasInterval() && millis(earlier.getInterval()) < millis(next.getInterval());
+        boolean isShorter = earlier.hasInterval() && Durations.compare(earlier.getInterval(), next.getInterval()) < 0;
         return (isShorter ? earlier : next)
                 .toBuilder()
                         .setDropped(earlier.getDropped() + next.getDropped())
@@ -228,27 +238,7 @@ public final class ReportSender {
         return request.build();
     }
 
-    private synchronized void onSendComplete(
-            CompletableFuture<Void> completion,
-            List<Item> sent,
-            @Nullable ReportConfigResponse response,
-            @Nullable Throwable failure) {
-        completion.complete(null);
-        if (response == null) {
-            RegistryException problem = Problems.of(Objects.requireNonNull(failure));
-            supervision.failed(problem);
-            credentialRejected = Failures.isCredentialError(problem.code());
-            awaitingNewCredential = problem.code() == ErrorCode.UNAUTHENTICATED;
-            pauseMs = credentialRejected ? REFUSED_PAUSE_MS : Math.clamp(2 * pauseMs, PAUSE_MIN_MS, PAUSE_MAX_MS);
-            sendIn(withJitter(pauseMs));
-            return;
-        }
-        // A removal is repeated until it has arrived, because a release takes a report that is left over for a crash.
-        sent.stream().filter(Item::isRemoval).forEach(item -> items.remove(keyOf(item.report()), item));
-        pauseMs = 0;
-        credentialRejected = false;
-        jitterMs = Math.max(0, millis(response.getJitter()));
-        supervision.succeeded();
+    private void reportCapacity(ReportConfigResponse response) {
         if (response.getDropped() > 0) {
             capacity.degraded(RegistryException.of(
                     ErrorCode.LIMIT_EXCEEDED,
@@ -259,19 +249,10 @@ public final class ReportSender {
         } else {
             capacity.succeeded();
         }
-        if (hasChanged) {
-            sendSoon();
-        } else if (!items.isEmpty()) {
-            sendIn(withJitter(Math.max(PAUSE_MIN_MS, millis(response.getInterval()))));
-        }
     }
 
     /** Shortens the time by up to a fifth, so that instances that started together drift apart. */
-    private static long withJitter(long ms) {
-        return ms - ThreadLocalRandom.current().nextLong(ms / 5 + 1);
-    }
-
-    private static long millis(Duration duration) {
-        return duration.getSeconds() * 1_000 + duration.getNanos() / 1_000_000;
+    private static Duration withJitter(long ms) {
+        return Duration.ofMillis(ms - ThreadLocalRandom.current().nextLong(ms / 5 + 1));
     }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.client.ClientObserver;
 import io.meshkit.client.InformerHandler;
-import io.meshkit.client.LeaseHandle;
 import io.meshkit.client.LeaseListener;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.Shard;
@@ -33,10 +32,7 @@ public interface OwnerContext {
     double random();
 
     /** Starts sending keep-alives for a lease whose request was sent at {@code sentNanos}. */
-    LeaseHandle keepAlive(long id, Duration ttl, long sentNanos, LeaseListener listener, Supervision supervision);
-
-    /** Returns true if the lease is guaranteed to last that much longer. Takes no lock. */
-    boolean lastsFor(LeaseHandle lease, long nanos);
+    KeptLease keepAlive(long id, Duration ttl, long sentNanos, LeaseListener listener, Supervision supervision);
 
     /** Returns the executor that runs the application's callbacks. */
     Executor callbacks();

@@ -4,7 +4,6 @@ import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
-import io.meshkit.client.LeaseHandle;
 import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
@@ -50,7 +49,7 @@ public final class WorkerLease {
     /** The lease that {@link #close} has stopped renewing, until the worker is removed. */
     private long closedLeaseId;
 
-    private @Nullable LeaseHandle handle;
+    private @Nullable KeptLease handle;
     /** Valid while at least a third of the TTL remains. Null while the worker is suspended or has no lease. */
     private @Nullable LeaseGuard leaseGuard;
 
@@ -146,19 +145,19 @@ public final class WorkerLease {
         }
         leaseId = lease;
         credentialRejected = false;
-        LeaseHandle newHandle = context.keepAlive(
+        KeptLease newHandle = context.keepAlive(
                 lease,
                 ttl,
                 sentNanos,
                 reason -> eventLoop.execute(() -> {
-                    if (handle != null && handle.id() == lease) {
+                    if (leaseId == lease) {
                         suspend(reason);
                     }
                 }),
                 supervision.part());
         supervision.succeeded();
         handle = newHandle;
-        leaseGuard = new LeaseGuard(nanos -> context.lastsFor(newHandle, nanos), ttl);
+        leaseGuard = new LeaseGuard(newHandle.lastsFor(), ttl);
         events.resumed(lease, leaseGuard);
     }
 
@@ -185,7 +184,7 @@ public final class WorkerLease {
             leaseGuard = null;
         }
         if (handle != null) {
-            handle.close();
+            handle.stop().run();
             handle = null;
         }
     }

@@ -12,8 +12,7 @@ public final class Problems {
 
     /** Returns the registry's error from a failed call or future, or wraps a local failure. */
     public static RegistryException of(Throwable failure) {
-        boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
-        Throwable cause = isWrapper && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = unwrap(failure);
         return cause instanceof RegistryException error
                 ? error
                 : RegistryException.of(
@@ -22,6 +21,12 @@ public final class Problems {
                         "See the stack trace of the cause. If it does not involve the application's code, report it as"
                                 + " a bug.",
                         cause);
+    }
+
+    /** Removes the wrapper in which a future passes on its failure. */
+    public static Throwable unwrap(Throwable failure) {
+        boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
+        return isWrapper && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Returns a key that problems of the same kind share. An outage has several error codes, but is one problem. */

@@ -56,6 +56,10 @@ public final class Supervision {
         return new Callback(description, origin, part(), task);
     }
 
+    Supervisor supervisor() {
+        return task.supervisor();
+    }
+
     /** Returns the status of the whole task. */
     public TaskStatus status() {
         return task.status();

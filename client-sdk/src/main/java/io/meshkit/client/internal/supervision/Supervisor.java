@@ -4,6 +4,7 @@ import io.meshkit.client.RetryPolicy;
 import io.meshkit.client.TaskStatus;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.client.internal.threads.Callbacks;
+import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.client.internal.threads.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ public final class Supervisor {
     static final int STOPPED_MAX = 100;
 
     private final Scheduler scheduler;
+    private final Executor executor;
     private final LongSupplier nanoTime;
     private final IntToLongFunction backoffNanos;
     private final ProblemLog log;
@@ -41,16 +44,24 @@ public final class Supervisor {
 
     /** Creates a supervisor that logs through SLF4J and backs off as the policy says. */
     public Supervisor(Scheduler scheduler, RetryPolicy policy) {
-        this(scheduler, System::nanoTime, round -> Backoff.nanos(policy, round), new BackgroundLog());
+        this(
+                scheduler,
+                ClientThreads.BACKGROUND,
+                System::nanoTime,
+                round -> Backoff.nanos(policy, round),
+                new BackgroundLog());
     }
 
     /**
      * Creates a supervisor.
      *
+     * @param executor runs the steps of loops
      * @param backoffNanos maps the number of consecutive failures, counted from 0, to the delay before the next attempt
      */
-    public Supervisor(Scheduler scheduler, LongSupplier nanoTime, IntToLongFunction backoffNanos, Log log) {
+    public Supervisor(
+            Scheduler scheduler, Executor executor, LongSupplier nanoTime, IntToLongFunction backoffNanos, Log log) {
         this.scheduler = scheduler;
+        this.executor = executor;
         this.nanoTime = nanoTime;
         this.backoffNanos = backoffNanos;
         this.log = new ProblemLog(scheduler, nanoTime, log);
@@ -156,6 +167,10 @@ public final class Supervisor {
 
     boolean schedule(Runnable step, long delayNanos) {
         return scheduler.schedule(step, delayNanos);
+    }
+
+    void execute(Runnable step) {
+        executor.execute(step);
     }
 
     long nanoTime() {

@@ -26,7 +26,11 @@ class SupervisionTest {
     private final FakeTime time = new FakeTime();
     private final List<String> log = new ArrayList<>();
     private final Supervisor supervisor = new Supervisor(
-            time, time::nanoTime, round -> TimeUnit.SECONDS.toNanos(round + 1), (message, cause) -> log.add(message));
+            time,
+            Runnable::run,
+            time::nanoTime,
+            round -> TimeUnit.SECONDS.toNanos(round + 1),
+            (message, cause) -> log.add(message));
     private final Supervision task = supervisor.start(Kind.LEADER_LOOP, "billing");
 
     @Test
