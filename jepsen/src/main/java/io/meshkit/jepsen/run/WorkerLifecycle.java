@@ -22,16 +22,25 @@ import java.util.Set;
  * Controls the shard-owning worker processes over the course of a fault test. It starts them before the load, waits
  * after the faults until every shard is being worked on again, stops them, and merges their events into the history
  * (the test's log of operations).
- *
- * @param shards empty if the test has no shard ownership workload
  */
-record WorkerLifecycle(WorkerFleet fleet, List<String> shards, HistoryWriter history) {
+final class WorkerLifecycle {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(180);
     /** How long a shard may be without an owner after the recovery. It is generous, since the machine may be busy. */
     private static final Duration UNOWNED_MAX = OwnedShards.LEASE_TTL.plusSeconds(60);
 
     private static final long POLL_INTERVAL_MS = 250;
     private static final String PROCESS = "workers";
+
+    private final WorkerFleet fleet;
+    private final List<String> shards;
+    private final HistoryWriter history;
+
+    /** @param shards empty if the test has no shard ownership workload */
+    WorkerLifecycle(WorkerFleet fleet, List<String> shards, HistoryWriter history) {
+        this.fleet = fleet;
+        this.shards = shards;
+        this.history = history;
+    }
 
     /**
      * Starts the workers, and waits until every shard is being worked on.

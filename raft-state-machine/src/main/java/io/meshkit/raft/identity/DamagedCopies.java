@@ -29,7 +29,7 @@ import java.util.Optional;
  *
  * <p>Only the newest copy keeps its log and store. The directories of older copies remain, to show how often the disk has failed.
  */
-public record DamagedCopies(Path directory) {
+public final class DamagedCopies {
     private static final String MARKER_FILE = "corrupted";
     private static final String RECHECK_FILE = "recheck";
     private static final String COPIES_DIRECTORY = "damaged";
@@ -49,6 +49,12 @@ public record DamagedCopies(Path directory) {
 
     private static final DateTimeFormatter COPY_NAME_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private final Path directory;
+
+    public DamagedCopies(Path directory) {
+        this.directory = directory;
+    }
 
     private Path marker() {
         return directory.resolve(MARKER_FILE);

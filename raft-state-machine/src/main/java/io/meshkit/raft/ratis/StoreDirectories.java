@@ -29,10 +29,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not thread-safe.
  */
-record StoreDirectories(Path directory) {
+final class StoreDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectories.class);
     private static final String LIVE = "LIVE";
     private static final Pattern STORE_NAME = Pattern.compile("g-(\\d{10})");
+
+    private final Path directory;
+
+    StoreDirectories(Path directory) {
+        this.directory = directory;
+    }
 
     /**
      * Returns the live store's directory at startup, and deletes all other store directories.

@@ -31,11 +31,8 @@ import org.xbill.DNS.Type;
 /**
  * Turns a DNS query in wire format into its response, using the records of a {@link Zone}. It handles EDNS, error
  * codes and truncation. It is authoritative for that one zone, and never forwards a query. Thread-safe.
- *
- * @param isFresh returns true while the zone's data is recent enough to serve; otherwise queries get SERVFAIL
- * @param onResponse receives the code of each response
  */
-public record DnsResponder(Zone zone, int udpBytesMax, BooleanSupplier isFresh, IntConsumer onResponse) {
+public final class DnsResponder {
     private static final Logger LOG = LoggerFactory.getLogger(DnsResponder.class);
     private static final int UDP_BYTES_WITHOUT_EDNS = 512;
 
@@ -43,6 +40,22 @@ public record DnsResponder(Zone zone, int udpBytesMax, BooleanSupplier isFresh, 
 
     /** The UDP payload size that the server advertises with EDNS. Nearly every network carries it unfragmented. */
     private static final int QUERY_BYTES_MAX = 1_232;
+
+    private final Zone zone;
+    private final int udpBytesMax;
+    private final BooleanSupplier isFresh;
+    private final IntConsumer onResponse;
+
+    /**
+     * @param isFresh returns true while the zone's data is recent enough to serve; otherwise queries get SERVFAIL
+     * @param onResponse receives the code of each response
+     */
+    public DnsResponder(Zone zone, int udpBytesMax, BooleanSupplier isFresh, IntConsumer onResponse) {
+        this.zone = zone;
+        this.udpBytesMax = udpBytesMax;
+        this.isFresh = isFresh;
+        this.onResponse = onResponse;
+    }
 
     /** Returns the response, or empty if the message is not a query. Replying to a response could cause a loop. */
     public Optional<byte[]> respond(byte[] wire, boolean udp, InetAddress client, InetAddress server) {

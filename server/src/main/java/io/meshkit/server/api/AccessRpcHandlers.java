@@ -21,9 +21,17 @@ import java.util.TreeSet;
  * Handles the {@code CanI} RPC, which tells a caller whether it may use a given RPC, without making that call. An
  * administrator may also ask about another principal. Thread-safe; blocks.
  */
-public record AccessRpcHandlers(Reads reads, AccessState access) {
+public final class AccessRpcHandlers {
     /** The placeholder authentication method of a principal that an administrator asks about. */
     private static final String HYPOTHETICAL_METHOD = "asked";
+
+    private final Reads reads;
+    private final AccessState access;
+
+    public AccessRpcHandlers(Reads reads, AccessState access) {
+        this.reads = reads;
+        this.access = access;
+    }
 
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(CanIRequest.class, this::canI);

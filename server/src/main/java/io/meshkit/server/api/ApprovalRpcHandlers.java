@@ -16,8 +16,20 @@ import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.ReviewApprovalsRequest;
 
 /** Handles ReviewApprovals and ApplyApproval. Thread-safe; blocks. */
-public record ApprovalRpcHandlers(
-        Reads reads, Mutations mutations, RegistryStateMachine stateMachine, AccessState access) {
+public final class ApprovalRpcHandlers {
+    private final Reads reads;
+    private final Mutations mutations;
+    private final RegistryStateMachine stateMachine;
+    private final AccessState access;
+
+    public ApprovalRpcHandlers(
+            Reads reads, Mutations mutations, RegistryStateMachine stateMachine, AccessState access) {
+        this.reads = reads;
+        this.mutations = mutations;
+        this.stateMachine = stateMachine;
+        this.access = access;
+    }
+
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(ReviewApprovalsRequest.class, this::review);
         rpcs.on(ApplyApprovalRequest.class, this::apply);

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>A clean message is returned as it is, without being copied. Thread-safe.
  */
-record MessageSanitizer(Mode mode, Fallback fallback) {
+final class MessageSanitizer {
     /** For each type, the fields that can hold an invalid value or an unknown field. */
     private static final Map<Descriptor, FieldDescriptor[]> FIELDS_TO_CHECK = new ConcurrentHashMap<>();
 
@@ -49,6 +49,14 @@ record MessageSanitizer(Mode mode, Fallback fallback) {
     static final MessageSanitizer REPAIRING = new MessageSanitizer(Mode.REPAIR, (message, problem) -> {
         throw problem;
     });
+
+    private final Mode mode;
+    private final Fallback fallback;
+
+    MessageSanitizer(Mode mode, Fallback fallback) {
+        this.mode = mode;
+        this.fallback = fallback;
+    }
 
     /**
      * Returns the message without unknown fields.

@@ -42,28 +42,42 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Executes every client mutation; {@link #write} shows its whole way through this node. Thread-safe; blocks.
- *
- * @param requestIds generates ids for calls without one
- * @param requestBytesMax a larger command is rejected with LIMIT_EXCEEDED
- * @param stateMachine the replica's state machine, for dry runs
- * @param rpcs has the preprocessors of requests, for example to generate secrets
- * @param denials records callers that were denied when the mutation was applied
- * @param keepAlive renews leases on behalf of a caller, asynchronously
- */
-public record Mutations(
-        Replica replica,
-        TurnQueue queue,
-        LeaderProposals proposals,
-        ReadBarrier barrier,
-        Supplier<String> requestIds,
-        int requestBytesMax,
-        RegistryStateMachine stateMachine,
-        RpcHandlers rpcs,
-        Denials denials,
-        BiConsumer<List<Long>, Principal> keepAlive,
-        InstantSource clock) {
+/** Executes every client mutation; {@link #write} shows its whole way through this node. Thread-safe; blocks. */
+public final class Mutations {
+    private final Replica replica;
+    private final TurnQueue queue;
+    private final LeaderProposals proposals;
+    private final ReadBarrier barrier;
+    private final Supplier<String> requestIds;
+    private final int requestBytesMax;
+    private final RegistryStateMachine stateMachine;
+    private final RpcHandlers rpcs;
+    private final Denials denials;
+    private final BiConsumer<List<Long>, Principal> keepAlive;
+    private final InstantSource clock;
+
+    /**
+     * @param requestIds generates ids for calls without one
+     * @param requestBytesMax a larger command is rejected with LIMIT_EXCEEDED
+     * @param stateMachine the replica's state machine, for dry runs
+     * @param rpcs has the preprocessors of requests, for example to generate secrets
+     * @param denials records callers that were denied when the mutation was applied
+     * @param keepAlive renews leases on behalf of a caller, asynchronously
+     */
+    public Mutations(Replica replica, TurnQueue queue, LeaderProposals proposals, ReadBarrier barrier, Supplier<String> requestIds, int requestBytesMax, RegistryStateMachine stateMachine, RpcHandlers rpcs, Denials denials, BiConsumer<List<Long>, Principal> keepAlive, InstantSource clock) {
+        this.replica = replica;
+        this.queue = queue;
+        this.proposals = proposals;
+        this.barrier = barrier;
+        this.requestIds = requestIds;
+        this.requestBytesMax = requestBytesMax;
+        this.stateMachine = stateMachine;
+        this.rpcs = rpcs;
+        this.denials = denials;
+        this.keepAlive = keepAlive;
+        this.clock = clock;
+    }
+
     /**
      * Executes the mutation.
      *

@@ -37,17 +37,32 @@ import org.slf4j.LoggerFactory;
  * NODE). Nothing here is specific to one RPC.
  *
  * <p>The transport gives each call a virtual thread, so handlers may block.
- *
- * @param watches binds a service that has only watch RPCs
- * @param requestTimeoutMs the default and maximum deadline of a call
  */
-public record ServiceBinder(
-        Mutations mutations,
-        Reads reads,
-        RpcHandlers rpcs,
-        Function<ServiceDescriptor, ServerServiceDefinition> watches,
-        LongSupplier requestTimeoutMs) {
+public final class ServiceBinder {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceBinder.class);
+
+    private final Mutations mutations;
+    private final Reads reads;
+    private final RpcHandlers rpcs;
+    private final Function<ServiceDescriptor, ServerServiceDefinition> watches;
+    private final LongSupplier requestTimeoutMs;
+
+    /**
+     * @param watches binds a service that has only watch RPCs
+     * @param requestTimeoutMs the default and maximum deadline of a call
+     */
+    public ServiceBinder(
+            Mutations mutations,
+            Reads reads,
+            RpcHandlers rpcs,
+            Function<ServiceDescriptor, ServerServiceDefinition> watches,
+            LongSupplier requestTimeoutMs) {
+        this.mutations = mutations;
+        this.reads = reads;
+        this.rpcs = rpcs;
+        this.watches = watches;
+        this.requestTimeoutMs = requestTimeoutMs;
+    }
 
     /**
      * Returns the definitions of all services.

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * <p>The strings passed to {@code liveNumber} and {@code liveConfig} are only labels for settings that can be reloaded
  * while the node runs.
  */
-record ClientEndpoints(OmniRelayServer server, LongSupplier shutdownTimeoutMs) implements AutoCloseable {
+final class ClientEndpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientEndpoints.class);
 
     /**
@@ -45,6 +45,14 @@ record ClientEndpoints(OmniRelayServer server, LongSupplier shutdownTimeoutMs) i
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int HANDSHAKES_PER_ADDRESS = 8 * Runtime.getRuntime().availableProcessors();
+
+    private final OmniRelayServer server;
+    private final LongSupplier shutdownTimeoutMs;
+
+    ClientEndpoints(OmniRelayServer server, LongSupplier shutdownTimeoutMs) {
+        this.server = server;
+        this.shutdownTimeoutMs = shutdownTimeoutMs;
+    }
 
     /**
      * Opens the client ports.

@@ -19,8 +19,20 @@ import java.util.function.Supplier;
  * because orchestrator probes have no credential; they reveal only whether the node is healthy and whether its disk is
  * faulty. The other routes, and the details of {@code /healthz}, need the scope {@code mesh.observe}.
  */
-public record HttpRoutes(Readiness readiness, QuorumStatus status, Supplier<String> metrics, Supplier<byte[]> openApi) {
+public final class HttpRoutes {
     private static final long DETAILS_TIMEOUT_MS = 2_000;
+
+    private final Readiness readiness;
+    private final QuorumStatus status;
+    private final Supplier<String> metrics;
+    private final Supplier<byte[]> openApi;
+
+    public HttpRoutes(Readiness readiness, QuorumStatus status, Supplier<String> metrics, Supplier<byte[]> openApi) {
+        this.readiness = readiness;
+        this.status = status;
+        this.metrics = metrics;
+        this.openApi = openApi;
+    }
 
     public List<Route> all() {
         return List.of(

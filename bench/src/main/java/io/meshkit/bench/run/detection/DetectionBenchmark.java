@@ -22,15 +22,26 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * <p>Each sample has two instances. One has an agent of its own, and gets the faults of hosts. The other shares its
  * agent, and gets the remaining faults. One more instance stays healthy, so that the caller has an alternative.
- *
- * @param timeout the benchmark fails if the instances' start, or the detection of a fault, takes longer
  */
-public record DetectionBenchmark(String system, Discovery discovery, Duration timeout, Progress progress) {
+public final class DetectionBenchmark {
     /** The death of more hosts at once would engage the registry's mass-expiry guard. */
     public static final int SAMPLES_MAX = 10;
 
     private static final String HEALTHY_ID = "healthy";
     private static final long POLL_INTERVAL_MS = 10;
+
+    private final String system;
+    private final Discovery discovery;
+    private final Duration timeout;
+    private final Progress progress;
+
+    /** @param timeout the benchmark fails if the instances' start, or the detection of a fault, takes longer */
+    public DetectionBenchmark(String system, Discovery discovery, Duration timeout, Progress progress) {
+        this.system = system;
+        this.discovery = discovery;
+        this.timeout = timeout;
+        this.progress = progress;
+    }
 
     /** An instance, and the faults that it gets one after another. */
     private record Trial(List<Fault> faults, HttpService service, SupervisedProcess agent) {

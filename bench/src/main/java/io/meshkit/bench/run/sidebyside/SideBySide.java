@@ -40,32 +40,50 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Throughput and recovery times are measured first, then the trickle workload (single puts at a low rate after a
  * restart), and then the fleet workload (many simulated application instances).
- *
- * @param transports the transports of the registry's client, each of which is measured separately
- * @param routes the nodes that the clients call, each of which is measured separately
- * @param dataDirectory the directory for the systems' data; it must be empty or missing, and is deleted at the end
  */
-public record SideBySide(
-        BenchmarkPlan plan,
-        Trickle trickle,
-        FleetRun.Size fleetSize,
-        Dataset dataset,
-        List<SystemKind> systemKinds,
-        List<String> transports,
-        List<Via> routes,
-        Path dataDirectory,
-        int basePort,
-        Progress progress) {
+public final class SideBySide {
     private static final int PORTS_PER_SYSTEM = 100;
 
     /** The transport of a client that has no choice of transports. */
     private static final String ONLY_TRANSPORT = "";
 
-    public SideBySide {
-        systemKinds = List.copyOf(systemKinds);
-        transports = List.copyOf(transports);
-        routes = List.copyOf(routes);
-        dataDirectory = dataDirectory.toAbsolutePath().normalize();
+    private final BenchmarkPlan plan;
+    private final Trickle trickle;
+    private final FleetRun.Size fleetSize;
+    private final Dataset dataset;
+    private final List<SystemKind> systemKinds;
+    private final List<String> transports;
+    private final List<Via> routes;
+    private final Path dataDirectory;
+    private final int basePort;
+    private final Progress progress;
+
+    /**
+     * @param transports the transports of the registry's client, each of which is measured separately
+     * @param routes the nodes that the clients call, each of which is measured separately
+     * @param dataDirectory the directory for the systems' data; it must be empty or missing, and is deleted at the end
+     */
+    public SideBySide(
+            BenchmarkPlan plan,
+            Trickle trickle,
+            FleetRun.Size fleetSize,
+            Dataset dataset,
+            List<SystemKind> systemKinds,
+            List<String> transports,
+            List<Via> routes,
+            Path dataDirectory,
+            int basePort,
+            Progress progress) {
+        this.plan = plan;
+        this.trickle = trickle;
+        this.fleetSize = fleetSize;
+        this.dataset = dataset;
+        this.systemKinds = List.copyOf(systemKinds);
+        this.transports = List.copyOf(transports);
+        this.routes = List.copyOf(routes);
+        this.dataDirectory = dataDirectory.toAbsolutePath().normalize();
+        this.basePort = basePort;
+        this.progress = progress;
     }
 
     /**

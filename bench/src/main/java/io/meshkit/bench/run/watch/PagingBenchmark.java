@@ -28,8 +28,20 @@ import org.HdrHistogram.Histogram;
  * they change. All pages must show the same revision, and match the state computed from an earlier listing and the
  * journal, the registry's history of changes.
  */
-public record PagingBenchmark(MeshKitClient client, CallSettings settings, Dataset dataset, LocalNodes localNodes) {
+public final class PagingBenchmark {
     private static final int PAGE_SIZE = 500;
+
+    private final MeshKitClient client;
+    private final CallSettings settings;
+    private final Dataset dataset;
+    private final LocalNodes localNodes;
+
+    public PagingBenchmark(MeshKitClient client, CallSettings settings, Dataset dataset, LocalNodes localNodes) {
+        this.client = client;
+        this.settings = settings;
+        this.dataset = dataset;
+        this.localNodes = localNodes;
+    }
 
     /** The result of one pass through all pages. It maps each shard's name to the revision of its last change. */
     private static final class Listing {

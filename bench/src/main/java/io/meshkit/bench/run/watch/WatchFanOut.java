@@ -29,21 +29,13 @@ import org.HdrHistogram.Histogram;
  * Measures watch fan-out: it opens many watches on one node, changes shard records at a fixed rate, and records the
  * delivery latency. Optional stalled watchers, which stop reading, show whether slow consumers delay the others.
  * Afterwards, every watcher's revisions are verified against the journal, the registry's log of all committed changes.
- *
- * @param client used to write the changes and read the journal
- * @param datasets one for each namespace; watchers are assigned to them round-robin
- * @param node the node to watch
  */
-public record WatchFanOut(MeshKitClient client, CallSettings settings, List<Dataset> datasets, TargetNode node) {
+public final class WatchFanOut {
     /** Well below the server's limit on streams per connection. */
     private static final int STREAMS_PER_CHANNEL = 100;
 
     private static final long WAIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(300);
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
-
-    public WatchFanOut {
-        datasets = List.copyOf(datasets);
-    }
 
     /**
      * The write load during a measurement.
@@ -52,6 +44,23 @@ public record WatchFanOut(MeshKitClient client, CallSettings settings, List<Data
      * @param changesPerTransaction 1 means no transactions
      */
     public record WriteLoad(int perSecond, int changesPerTransaction) {}
+
+    private final MeshKitClient client;
+    private final CallSettings settings;
+    private final List<Dataset> datasets;
+    private final TargetNode node;
+
+    /**
+     * @param client used to write the changes and read the journal
+     * @param datasets one for each namespace; watchers are assigned to them round-robin
+     * @param node the node to watch
+     */
+    public WatchFanOut(MeshKitClient client, CallSettings settings, List<Dataset> datasets, TargetNode node) {
+        this.client = client;
+        this.settings = settings;
+        this.datasets = List.copyOf(datasets);
+        this.node = node;
+    }
 
     /**
      * Runs one measurement.

@@ -34,12 +34,20 @@ import java.util.stream.Stream;
  * Where a legacy RPC has no pagination, it collects all pages, up to {@link #RESPONSE_ITEMS_MAX} items. Thread-safe; methods
  * block.
  */
-record ControlReads(Reader reads, Leases leases) {
+final class ControlReads {
     /** The maximum number of peers, leaderships or diffs in one response. */
     static final int RESPONSE_ITEMS_MAX = 10_000;
 
     private static final int PAGE_SIZE = 500;
     private static final int LEASES_PER_CALL = 1_000;
+
+    private final Reader reads;
+    private final Leases leases;
+
+    ControlReads(Reader reads, Leases leases) {
+        this.reads = reads;
+        this.leases = leases;
+    }
 
     /** Calls a read RPC of the current API, {@code meshkit.v1}. {@code response} is a prototype of the result. */
     @FunctionalInterface

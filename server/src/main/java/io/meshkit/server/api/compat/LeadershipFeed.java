@@ -20,8 +20,14 @@ import java.util.UUID;
  *
  * <p>A new fencing token means an election. Other changes, such as a new candidate, produce no event. Stateless.
  */
-record LeadershipFeed(ScopeFilter filter) implements WatchTranslator<LeadershipEvent> {
+final class LeadershipFeed implements WatchTranslator<LeadershipEvent> {
     private static final String NO_CORRELATION = new UUID(0, 0).toString();
+
+    private final ScopeFilter filter;
+
+    LeadershipFeed(ScopeFilter filter) {
+        this.filter = filter;
+    }
 
     @Override
     public List<LeadershipEvent> translate(WatchResponse message) {

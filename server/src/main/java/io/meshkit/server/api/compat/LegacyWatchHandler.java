@@ -25,16 +25,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <Q> the legacy request type
  * @param <R> the legacy response type
- * @param nativeMethod the native watch RPC
- * @param requestTranslator translates the request; may reject it with a {@link RegistryException}
- * @param translatorFactory creates the response translator for one call
  */
-record LegacyWatchHandler<Q, R>(
-        WatchRpcHandlers watches,
-        MethodDescriptor<Message, EncodedMessage> nativeMethod,
-        Function<Q, Message> requestTranslator,
-        Function<Q, WatchTranslator<R>> translatorFactory)
-        implements ServerCallHandler<Q, R> {
+final class LegacyWatchHandler<Q, R> implements ServerCallHandler<Q, R> {
+    private final WatchRpcHandlers watches;
+    private final MethodDescriptor<Message, EncodedMessage> nativeMethod;
+    private final Function<Q, Message> requestTranslator;
+    private final Function<Q, WatchTranslator<R>> translatorFactory;
+
+    /**
+     * @param nativeMethod the native watch RPC
+     * @param requestTranslator translates the request; may reject it with a {@link RegistryException}
+     * @param translatorFactory creates the response translator for one call
+     */
+    LegacyWatchHandler(
+            WatchRpcHandlers watches,
+            MethodDescriptor<Message, EncodedMessage> nativeMethod,
+            Function<Q, Message> requestTranslator,
+            Function<Q, WatchTranslator<R>> translatorFactory) {
+        this.watches = watches;
+        this.nativeMethod = nativeMethod;
+        this.requestTranslator = requestTranslator;
+        this.translatorFactory = translatorFactory;
+    }
+
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
         CallAdapter adapter = new CallAdapter(call);

@@ -23,7 +23,15 @@ import io.omnirelay.mesh.control.v1.ResumeControlNodeRequest;
  * and GetPeer RPCs. Legacy nodes each served their own API, so a request without an id refers to the peer with this
  * registry node's id. Thread-safe; methods block.
  */
-record NodeUpgrade(RpcInvoker invoker, String localNodeId) {
+final class NodeUpgrade {
+    private final RpcInvoker invoker;
+    private final String localNodeId;
+
+    NodeUpgrade(RpcInvoker invoker, String localNodeId) {
+        this.invoker = invoker;
+        this.localNodeId = localNodeId;
+    }
+
     /** Calls a {@code meshkit.v1} RPC on behalf of the current caller. */
     @FunctionalInterface
     interface RpcInvoker {

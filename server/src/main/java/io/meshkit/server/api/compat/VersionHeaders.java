@@ -11,11 +11,18 @@ import org.jspecify.annotations.Nullable;
  * Wraps the handler of a legacy (OmniRelay control API) shard list, and adds the list's version to the response headers
  * {@code etag} and {@code x-omnirelay-shards-version}, where legacy clients expect it.
  */
-record VersionHeaders<Q, R>(ServerCallHandler<Q, R> next, ToLongFunction<R> versionExtractor)
-        implements ServerCallHandler<Q, R> {
+final class VersionHeaders<Q, R> implements ServerCallHandler<Q, R> {
     static final Metadata.Key<String> ETAG = Metadata.Key.of("etag", Metadata.ASCII_STRING_MARSHALLER);
     static final Metadata.Key<String> VERSION =
             Metadata.Key.of("x-omnirelay-shards-version", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final ServerCallHandler<Q, R> next;
+    private final ToLongFunction<R> versionExtractor;
+
+    VersionHeaders(ServerCallHandler<Q, R> next, ToLongFunction<R> versionExtractor) {
+        this.next = next;
+        this.versionExtractor = versionExtractor;
+    }
 
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata requestHeaders) {

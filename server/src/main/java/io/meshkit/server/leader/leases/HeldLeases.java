@@ -25,8 +25,7 @@ import java.util.stream.Stream;
  * <p>This class never blocks. It only computes <i>steps</i> (renew, expire or checkpoint one lease), which the
  * {@code Lessor} proposes to the Raft log. Callers must hold the lessor's lock.
  */
-record HeldLeases(
-        Supplier<LeaseSettings> settings, LeaseClock clock, LeaseTable table, ExpiryGuard guard, LeaseMetrics metrics) {
+final class HeldLeases {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
@@ -35,6 +34,25 @@ record HeldLeases(
      * @param reason the reason to record in the audit history
      */
     record Steps(String reason, List<HeldLease> leases, List<LeaseStep> steps) {}
+
+    private final Supplier<LeaseSettings> settings;
+    private final LeaseClock clock;
+    private final LeaseTable table;
+    private final ExpiryGuard guard;
+    private final LeaseMetrics metrics;
+
+    HeldLeases(
+            Supplier<LeaseSettings> settings,
+            LeaseClock clock,
+            LeaseTable table,
+            ExpiryGuard guard,
+            LeaseMetrics metrics) {
+        this.settings = settings;
+        this.clock = clock;
+        this.table = table;
+        this.guard = guard;
+        this.metrics = metrics;
+    }
 
     int size() {
         return table.size();

@@ -24,11 +24,20 @@ import java.util.stream.Collectors;
 /**
  * Serves the lease RPCs on the Raft leader, by delegating to the {@link Lessor}, which tracks lease deadlines in
  * memory. On any other node, all methods throw NO_LEADER. Thread-safe; {@link #keepAlive} and {@link #list} block.
- *
- * @param requireOwnRegion throws if one of the leases belongs to another region
  */
-public record LeaderLeaseHandler(NodeId self, Lessor lessor, Consumer<List<Long>> requireOwnRegion) {
+public final class LeaderLeaseHandler {
     private static final int HELD_ROLES_MAX = 1_000;
+
+    private final NodeId self;
+    private final Lessor lessor;
+    private final Consumer<List<Long>> requireOwnRegion;
+
+    /** @param requireOwnRegion throws if one of the leases belongs to another region */
+    public LeaderLeaseHandler(NodeId self, Lessor lessor, Consumer<List<Long>> requireOwnRegion) {
+        this.self = self;
+        this.lessor = lessor;
+        this.requireOwnRegion = requireOwnRegion;
+    }
 
     public KeepAliveResponse keepAlive(KeepAliveRequest request, Deadline deadline) {
         return KeepAliveResponse.newBuilder()

@@ -15,8 +15,14 @@ import java.util.function.BiConsumer;
  * marks each lease as busy until its command completes. It is used by the {@code Lessor}, which manages leases on the
  * leader. Callers must hold the lessor's lock.
  */
-record LeaseStepProposer(LeaseLog log) {
+final class LeaseStepProposer {
     private static final long PROPOSE_TIMEOUT_MS = 10_000;
+
+    private final LeaseLog log;
+
+    LeaseStepProposer(LeaseLog log) {
+        this.log = log;
+    }
 
     /**
      * Proposes one step for each of the leases, in commands of bounded size. None of the leases may have a step in

@@ -55,6 +55,7 @@ public final class Lessor implements ApplyListener {
     private static final long BARRIER_TIMEOUT_MS = 2_000;
     private static final long NO_TERM = -1;
 
+    private final LeaseLog log;
     private final LeaseClock clock;
     private final LeaseMetrics metrics;
     private final Object tickLock = new Object();
@@ -87,6 +88,7 @@ public final class Lessor implements ApplyListener {
             NodeClock nodeClock,
             LongSupplier processNanos,
             LeaseMetrics metrics) {
+        this.log = log;
         this.proposer = new LeaseStepProposer(log);
         this.clock = new LeaseClock(nodeClock::nanos, processNanos, TimeUnit.MILLISECONDS.toNanos(TICK_MS));
         LeaseTable table = new LeaseTable();
@@ -114,9 +116,9 @@ public final class Lessor implements ApplyListener {
     }
 
     private void processDueLeases() {
-        long term = proposer.log().term();
-        if (!proposer.log().isLeader()) {
-            observeAsFollower(proposer.log().hasLeader());
+        long term = log.term();
+        if (!log.isLeader()) {
+            observeAsFollower(log.hasLeader());
             unload();
             return;
         }
@@ -137,13 +139,13 @@ public final class Lessor implements ApplyListener {
                 return;
             }
         }
-        if (!confirmLeadership(proposer.log())) {
+        if (!confirmLeadership()) {
             return;
         }
         // An outage may have ended during the barrier.
         observeAsLeader();
         synchronized (this) {
-            if (loadedTerm == term && proposer.log().term() == term) {
+            if (loadedTerm == term && log.term() == term) {
                 propose(term, trackedLeases.decide(scheduledLeases));
             }
         }
@@ -159,7 +161,7 @@ public final class Lessor implements ApplyListener {
     /** Returns false if the quorum is at a feature level that is not served, so that nobody can renew a lease. */
     private boolean observeAsLeader() {
         StateRow state;
-        try (StoreSnapshot snapshot = proposer.log().snapshot()) {
+        try (StoreSnapshot snapshot = log.snapshot()) {
             state = StateMeta.row(snapshot);
         }
         boolean isServed = FeatureLevel.of(state) >= FeatureLevel.OLDEST_SERVED;
@@ -179,7 +181,7 @@ public final class Lessor implements ApplyListener {
 
     /** Reads the role of every peer that has one. */
     Map<String, String> rolesByPeer() {
-        try (StoreSnapshot snapshot = proposer.log().snapshot()) {
+        try (StoreSnapshot snapshot = log.snapshot()) {
             Map<String, String> roles = new HashMap<>();
             PeerIndexes.forEachRole(snapshot, roles::put);
             return roles;
@@ -201,7 +203,7 @@ public final class Lessor implements ApplyListener {
             leasesToRenew.forEach(lease -> lease.keepAlivesInProgress++);
         }
         try {
-            awaitReadBarrier(proposer.log(), deadline);
+            awaitReadBarrier(deadline);
             return extend(ids, term, arrivedNanos, deadline);
         } finally {
             synchronized (this) {
@@ -210,12 +212,12 @@ public final class Lessor implements ApplyListener {
         }
     }
 
-    private void awaitReadBarrier(LeaseLog log, Deadline deadline) {
-        Waits.await(startReadBarrier(log), deadline);
+    private void awaitReadBarrier(Deadline deadline) {
+        Waits.await(startReadBarrier(), deadline);
     }
 
     /** Starts a read barrier with its own timeout, so that a caller's short deadline does not count as an outage. */
-    private CompletableFuture<Void> startReadBarrier(LeaseLog log) {
+    private CompletableFuture<Void> startReadBarrier() {
         long startNanos = clock.realNanos();
         return log.confirm(BARRIER_TIMEOUT_MS).whenComplete((done, failure) -> {
             lastBarrierFailed = failure != null;
@@ -237,7 +239,7 @@ public final class Lessor implements ApplyListener {
             // The renewals that this iteration proposes to the log.
             List<CompletableFuture<Boolean>> renewals;
             synchronized (this) {
-                if (loadedTerm != term || proposer.log().term() != term) {
+                if (loadedTerm != term || log.term() != term) {
                     throw notManagingLeases();
                 }
                 List<HeldLease> leases = trackedLeases.find(ids);
@@ -262,7 +264,7 @@ public final class Lessor implements ApplyListener {
     /** Returns the status of the leases after a read barrier, without extending them. */
     public List<LeaseStatus> describe(List<Long> ids, Deadline deadline) {
         requireLoadedTerm();
-        awaitReadBarrier(proposer.log(), deadline);
+        awaitReadBarrier(deadline);
         synchronized (this) {
             requireLoadedTerm();
             return ids.stream().map(trackedLeases::status).toList();
@@ -339,7 +341,7 @@ public final class Lessor implements ApplyListener {
 
     /** Drops the leases when this region becomes or stops being the primary, so that they are loaded again. */
     private synchronized void updateRegion() {
-        try (StoreSnapshot snapshot = proposer.log().snapshot()) {
+        try (StoreSnapshot snapshot = log.snapshot()) {
             RegionRow currentRegion = RegionStates.row(snapshot);
             if (RegionStates.followsAnotherRegion(currentRegion) != RegionStates.followsAnotherRegion(region)) {
                 unload();
@@ -374,14 +376,14 @@ public final class Lessor implements ApplyListener {
             guard.clear();
             loadingTerm = term;
         }
-        boolean confirmed = confirmLeadership(proposer.log());
+        boolean confirmed = confirmLeadership();
         if (confirmed) {
             List<LeaseRow> rows = new ArrayList<>();
-            try (StoreSnapshot snapshot = proposer.log().snapshot()) {
+            try (StoreSnapshot snapshot = log.snapshot()) {
                 LeaseRows.forEach(snapshot, rows::add);
             }
             synchronized (this) {
-                if (loadingTerm == term && proposer.log().term() == term) {
+                if (loadingTerm == term && log.term() == term) {
                     rows.stream()
                             .filter(row -> !endedWhileLoading.contains(row.getId()))
                             .forEach(row -> onLeaseWritten(row, guard::inherit));
@@ -411,9 +413,9 @@ public final class Lessor implements ApplyListener {
     }
 
     /** Returns true if a majority confirms this leader. Otherwise the time spent is not charged to leases. */
-    private boolean confirmLeadership(LeaseLog log) {
+    private boolean confirmLeadership() {
         try {
-            Waits.await(startReadBarrier(log), Deadline.inMs(2 * BARRIER_TIMEOUT_MS));
+            Waits.await(startReadBarrier(), Deadline.inMs(2 * BARRIER_TIMEOUT_MS));
             return true;
         } catch (RegistryException e) {
             synchronized (this) {

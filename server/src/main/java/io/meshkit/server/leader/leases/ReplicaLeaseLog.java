@@ -11,9 +11,15 @@ import java.util.concurrent.CompletableFuture;
  * Adapts the Raft {@link Replica} to the {@link LeaseLog} interface, through which the {@link Lessor} (the leader's
  * lease manager) confirms its leadership and proposes lease expiries.
  */
-public record ReplicaLeaseLog(Replica replica) implements LeaseLog {
+public final class ReplicaLeaseLog implements LeaseLog {
     /** The actor in the audit history when leases end. */
     public static final String PRINCIPAL = "system:lessor";
+
+    private final Replica replica;
+
+    public ReplicaLeaseLog(Replica replica) {
+        this.replica = replica;
+    }
 
     @Override
     public boolean isLeader() {

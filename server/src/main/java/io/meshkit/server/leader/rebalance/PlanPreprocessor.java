@@ -18,8 +18,16 @@ import io.meshkit.v1.CreateRebalancePlanRequest;
  * log. With many shards, computing them in the state machine would take too long. Moves that have become invalid by
  * then are skipped when the plan is executed.
  */
-public record PlanPreprocessor(Replica replica, ReadBarrier barrier) {
+public final class PlanPreprocessor {
     private static final long BARRIER_TIMEOUT_MS = 10_000;
+
+    private final Replica replica;
+    private final ReadBarrier barrier;
+
+    public PlanPreprocessor(Replica replica, ReadBarrier barrier) {
+        this.replica = replica;
+        this.barrier = barrier;
+    }
 
     public static void addTo(RpcHandlers rpcs, Replica replica, ReadBarrier barrier) {
         rpcs.before(CreateRebalancePlanRequest.class, new PlanPreprocessor(replica, barrier)::addComputedMoves);

@@ -14,7 +14,15 @@ import io.meshkit.v1.SettingsReload;
 import java.util.List;
 
 /** Handles the operator RPCs that list this node's configuration reloads and trigger an immediate one. Thread-safe. */
-public record ReloadRpcHandlers(String node, Reloader reloader) {
+public final class ReloadRpcHandlers {
+    private final String node;
+    private final Reloader reloader;
+
+    public ReloadRpcHandlers(String node, Reloader reloader) {
+        this.node = node;
+        this.reloader = reloader;
+    }
+
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(ListSettingsReloadsRequest.class, (_, _, _) -> list());
         rpcs.on(ReloadSettingsRequest.class, (_, principal, _) -> reload(principal.name()));

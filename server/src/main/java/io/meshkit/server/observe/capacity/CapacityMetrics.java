@@ -20,7 +20,15 @@ import java.util.function.ToDoubleFunction;
  * Registers gauges for the usage and the limit of each bounded resource, such as records of each kind, the size of the
  * journal (the change history), calls and watches. They match what the {@code GetCapacity} RPC reports.
  */
-public record CapacityMetrics(MetricRegistry registry, Replica replica) {
+public final class CapacityMetrics {
+    private final MetricRegistry registry;
+    private final Replica replica;
+
+    public CapacityMetrics(MetricRegistry registry, Replica replica) {
+        this.registry = registry;
+        this.replica = replica;
+    }
+
     /**
      * Registers all gauges.
      *

@@ -27,19 +27,40 @@ import java.util.function.Supplier;
 /**
  * Handles the {@code GetCapacity} RPC, which reports this node's usage against its limits: records of each kind,
  * journal (change history), disk, calls in flight, watches and namespace quotas. Thread-safe.
- *
- * @param peerRetention decides whether the records of peers that left long ago are removed. An older quorum
- *     must opt in to that.
  */
-public record CapacityRpcHandlers(
-        Replica replica,
-        Supplier<JournalRetention> journal,
-        Supplier<PeerRetention> peerRetention,
-        Path dataDirectory,
-        Admission admission,
-        IntSupplier openWatchCount,
-        IntSupplier watchesMax,
-        InstantSource clock) {
+public final class CapacityRpcHandlers {
+    private final Replica replica;
+    private final Supplier<JournalRetention> journal;
+    private final Supplier<PeerRetention> peerRetention;
+    private final Path dataDirectory;
+    private final Admission admission;
+    private final IntSupplier openWatchCount;
+    private final IntSupplier watchesMax;
+    private final InstantSource clock;
+
+    /**
+     * @param peerRetention decides whether the records of peers that left long ago are removed. An older quorum
+     *     must opt in to that.
+     */
+    public CapacityRpcHandlers(
+            Replica replica,
+            Supplier<JournalRetention> journal,
+            Supplier<PeerRetention> peerRetention,
+            Path dataDirectory,
+            Admission admission,
+            IntSupplier openWatchCount,
+            IntSupplier watchesMax,
+            InstantSource clock) {
+        this.replica = replica;
+        this.journal = journal;
+        this.peerRetention = peerRetention;
+        this.dataDirectory = dataDirectory;
+        this.admission = admission;
+        this.openWatchCount = openWatchCount;
+        this.watchesMax = watchesMax;
+        this.clock = clock;
+    }
+
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(GetCapacityRequest.class, (_, _, _) -> capacity());
     }

@@ -14,11 +14,21 @@ import java.security.SecureRandom;
  * Prepares IssueJoinToken requests for the Raft log. A join token is a secret that a new workload or member exchanges
  * for a certificate. This class generates the secret, puts only its hash and the expanded SPIFFE id into the request,
  * and adds the secret to the response once the token is stored. Thread-safe.
- *
- * @param trustDomain the trust domain of this quorum's SPIFFE ids
  */
-public record JoinTokens(
-        SecureRandom random, String trustDomain, TrustFile serverTrust, MemberAuthority memberAuthority) {
+public final class JoinTokens {
+    private final SecureRandom random;
+    private final String trustDomain;
+    private final TrustFile serverTrust;
+    private final MemberAuthority memberAuthority;
+
+    /** @param trustDomain the trust domain of this quorum's SPIFFE ids */
+    public JoinTokens(SecureRandom random, String trustDomain, TrustFile serverTrust, MemberAuthority memberAuthority) {
+        this.random = random;
+        this.trustDomain = trustDomain;
+        this.serverTrust = serverTrust;
+        this.memberAuthority = memberAuthority;
+    }
+
     public void addTo(RpcHandlers rpcs) {
         rpcs.before(IssueJoinTokenRequest.class, (request, _) -> issue(request));
     }

@@ -40,18 +40,8 @@ import org.jspecify.annotations.Nullable;
  * serial number. It returns a {@link PreprocessedRequest}: the prepared request, and a function to run after the state
  * machine has recorded the certificate. That function signs the certificate and adds it to the response. Members
  * (registry servers) and workloads have separate CAs. Thread-safe.
- *
- * @param endpoints the members' current client ports
  */
-public record Joins(
-        SecureRandom random,
-        String quorumId,
-        Issuer issuer,
-        MemberAuthority memberAuthority,
-        TrustFile serverTrust,
-        PossessionAttestor attestor,
-        Supplier<List<NodeEndpoint>> endpoints,
-        JoinRateLimiter rateLimiter) {
+public final class Joins {
     /** Limit of a certificate request, in bytes. */
     static final int CERTIFICATE_REQUEST_BYTES_MAX = 8 * 1024;
 
@@ -60,6 +50,35 @@ public record Joins(
     private static final double RENEW_FRACTION_MIN = 0.60;
 
     private static final double RENEW_FRACTION_JITTER = 0.13;
+
+    private final SecureRandom random;
+    private final String quorumId;
+    private final Issuer issuer;
+    private final MemberAuthority memberAuthority;
+    private final TrustFile serverTrust;
+    private final PossessionAttestor attestor;
+    private final Supplier<List<NodeEndpoint>> endpoints;
+    private final JoinRateLimiter rateLimiter;
+
+    /** @param endpoints the members' current client ports */
+    public Joins(
+            SecureRandom random,
+            String quorumId,
+            Issuer issuer,
+            MemberAuthority memberAuthority,
+            TrustFile serverTrust,
+            PossessionAttestor attestor,
+            Supplier<List<NodeEndpoint>> endpoints,
+            JoinRateLimiter rateLimiter) {
+        this.random = random;
+        this.quorumId = quorumId;
+        this.issuer = issuer;
+        this.memberAuthority = memberAuthority;
+        this.serverTrust = serverTrust;
+        this.attestor = attestor;
+        this.endpoints = endpoints;
+        this.rateLimiter = rateLimiter;
+    }
 
     public void addTo(RpcHandlers rpcs) {
         rpcs.before(JoinRequest.class, this::join);

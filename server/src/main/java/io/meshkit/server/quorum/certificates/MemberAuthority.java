@@ -16,19 +16,38 @@ import java.util.function.Supplier;
  * <p>Members authenticate each other by the member CA, and clients authenticate servers by it. It must not be trusted
  * for client certificates, so that its key can create members but not administrators. A node that does trust it for
  * them refuses to issue. Thread-safe.
- *
- * @param members supplies the current members
- * @param issuedOnly whether workload certificates are accepted only if the registry has a record of them
- *     ({@code bootstrap.issuer.issued-only}); new members inherit this setting
  */
-public record MemberAuthority(
-        Issuer issuer,
-        String quorumName,
-        TrustFile memberTrust,
-        TrustFile clientTrust,
-        TrustFile serverTrust,
-        Supplier<List<Member>> members,
-        boolean issuedOnly) {
+public final class MemberAuthority {
+    private final Issuer issuer;
+    private final String quorumName;
+    private final TrustFile memberTrust;
+    private final TrustFile clientTrust;
+    private final TrustFile serverTrust;
+    private final Supplier<List<Member>> members;
+    private final boolean issuedOnly;
+
+    /**
+     * @param members supplies the current members
+     * @param issuedOnly whether workload certificates are accepted only if the registry has a record of them
+     *     ({@code bootstrap.issuer.issued-only}); new members inherit this setting
+     */
+    public MemberAuthority(
+            Issuer issuer,
+            String quorumName,
+            TrustFile memberTrust,
+            TrustFile clientTrust,
+            TrustFile serverTrust,
+            Supplier<List<Member>> members,
+            boolean issuedOnly) {
+        this.issuer = issuer;
+        this.quorumName = quorumName;
+        this.memberTrust = memberTrust;
+        this.clientTrust = clientTrust;
+        this.serverTrust = serverTrust;
+        this.members = members;
+        this.issuedOnly = issuedOnly;
+    }
+
     /**
      * Loads the member CA's key.
      *

@@ -23,7 +23,15 @@ import java.security.cert.X509Certificate;
  * renewal to the Raft leader, and signs the certificate once the state machine has recorded it. Thread-safe; blocks
  * until the command is applied.
  */
-public record MemberRenewalHandler(Joins joins, LeaderProposals proposals) {
+public final class MemberRenewalHandler {
+    private final Joins joins;
+    private final LeaderProposals proposals;
+
+    public MemberRenewalHandler(Joins joins, LeaderProposals proposals) {
+        this.joins = joins;
+        this.proposals = proposals;
+    }
+
     /**
      * Renews the certificate.
      *

@@ -11,7 +11,13 @@ import java.util.Map;
  * which proves that the caller holds the requested certificate's private key, and that the request was made for this
  * quorum and this token. The facts that it returns are the workload's own unverified claims.
  */
-public record PossessionAttestor(String quorumId) {
+public final class PossessionAttestor {
+    private final String quorumId;
+
+    public PossessionAttestor(String quorumId) {
+        this.quorumId = quorumId;
+    }
+
     /**
      * Verifies the request's attestation, and returns its facts.
      *

@@ -16,10 +16,17 @@ import java.util.stream.Collectors;
 /**
  * A PEM file of trusted CA certificates, such as {@code tls.client.ca}. The file is read on each use, so that changes
  * by a CA rotation take effect at once. Thread-safe.
- *
- * @param setting the name of the setting that configures the file, for error messages
  */
-public record TrustFile(Path file, String setting) {
+public final class TrustFile {
+    private final Path file;
+    private final String setting;
+
+    /** @param setting the name of the setting that configures the file, for error messages */
+    public TrustFile(Path file, String setting) {
+        this.file = file;
+        this.setting = setting;
+    }
+
     /**
      * Returns the file's certificates (its trust anchors) as PEM, without any key that the file contains.
      *

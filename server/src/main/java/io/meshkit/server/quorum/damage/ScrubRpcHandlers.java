@@ -12,10 +12,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles the RPCs that start a scrub and report its progress. A scrub verifies the checksums of this node's files.
  * Thread-safe.
- *
- * @param scrubber null if the node keeps its data in memory
  */
-public record ScrubRpcHandlers(@Nullable Scrubber scrubber) {
+public final class ScrubRpcHandlers {
+    private final @Nullable Scrubber scrubber;
+
+    /** @param scrubber null if the node keeps its data in memory */
+    public ScrubRpcHandlers(@Nullable Scrubber scrubber) {
+        this.scrubber = scrubber;
+    }
+
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(StartScrubRequest.class, (request, _, deadline) -> start(request, deadline));
         rpcs.on(GetScrubRequest.class, (request, _, deadline) -> get(request, deadline));

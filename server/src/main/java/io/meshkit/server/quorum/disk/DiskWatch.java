@@ -19,20 +19,37 @@ import org.slf4j.LoggerFactory;
  * A background thread that periodically measures the free disk space and passes it to the {@link DiskGate}, which
  * rejects mutations when space is low. The leader also polls the other voters, because a member halts when its disk is
  * full, and the quorum is lost unless a majority has space.
- *
- * @param freeBytes the usable space on the data directory's file system
- * @param compactionBytes the temporary space that the store's next compactions need
- * @param intervalMs the time between two checks, > 0
  */
-public record DiskWatch(
-        DiskGate gate,
-        LongSupplier freeBytes,
-        LongSupplier compactionBytes,
-        Replica replica,
-        MemberCalls calls,
-        LongSupplier intervalMs) {
+public final class DiskWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     private static final long RPC_TIMEOUT_MS = 1_000;
+
+    private final DiskGate gate;
+    private final LongSupplier freeBytes;
+    private final LongSupplier compactionBytes;
+    private final Replica replica;
+    private final MemberCalls calls;
+    private final LongSupplier intervalMs;
+
+    /**
+     * @param freeBytes the usable space on the data directory's file system
+     * @param compactionBytes the temporary space that the store's next compactions need
+     * @param intervalMs the time between two checks, > 0
+     */
+    public DiskWatch(
+            DiskGate gate,
+            LongSupplier freeBytes,
+            LongSupplier compactionBytes,
+            Replica replica,
+            MemberCalls calls,
+            LongSupplier intervalMs) {
+        this.gate = gate;
+        this.freeBytes = freeBytes;
+        this.compactionBytes = compactionBytes;
+        this.replica = replica;
+        this.calls = calls;
+        this.intervalMs = intervalMs;
+    }
 
     public BackgroundLoop start() {
         return new BackgroundLoop("disk-watch", this::step).start();

@@ -23,13 +23,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/**
- * Implements the calls that the replica makes outside Raft. Its futures fail only with {@link RegistryException}.
- *
- * @param freeBytesMin bytes that a fetched checkpoint must leave free on the disk
- */
-public record GrpcPeerRpc(MemberChannels channels, LongSupplier freeBytesMin) implements PeerRpc {
+/** Implements the calls that the replica makes outside Raft. Its futures fail only with {@link RegistryException}. */
+public final class GrpcPeerRpc implements PeerRpc {
     private static final long CHECKPOINT_PART_TIMEOUT_MS = 120_000;
+
+    private final MemberChannels channels;
+    private final LongSupplier freeBytesMin;
+
+    /** @param freeBytesMin bytes that a fetched checkpoint must leave free on the disk */
+    public GrpcPeerRpc(MemberChannels channels, LongSupplier freeBytesMin) {
+        this.channels = channels;
+        this.freeBytesMin = freeBytesMin;
+    }
 
     @Override
     public CompletableFuture<Long> currentTerm(NodeId member, long timeoutMs) {

@@ -32,8 +32,7 @@ import java.util.Set;
  * member, which may be the leader. The RPCs with which a member rejoins after losing its data are open too. RPCs that
  * write or return state are for members only, except that a joining node may fetch a checkpoint. Thread-safe.
  */
-record NodeGate(Replica replica, MemberRevocationCheck revocationCheck, InstantSource clock)
-        implements ServerInterceptor {
+final class NodeGate implements ServerInterceptor {
     /** The calling node. */
     static final Context.Key<NodeId> CALLER = Context.key("meshkit-node");
 
@@ -55,6 +54,16 @@ record NodeGate(Replica replica, MemberRevocationCheck revocationCheck, InstantS
             "meshkit.internal.v1.NodeService/ReadIndex",
             "meshkit.internal.v1.NodeService/Status");
     private static final String CHECKPOINT_METHOD = "meshkit.internal.v1.NodeService/FetchCheckpoint";
+
+    private final Replica replica;
+    private final MemberRevocationCheck revocationCheck;
+    private final InstantSource clock;
+
+    NodeGate(Replica replica, MemberRevocationCheck revocationCheck, InstantSource clock) {
+        this.replica = replica;
+        this.revocationCheck = revocationCheck;
+        this.clock = clock;
+    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

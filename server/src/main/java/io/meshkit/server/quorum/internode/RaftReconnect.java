@@ -11,12 +11,19 @@ import java.util.function.Consumer;
  * <p>Ratis sets no time limit on its connections. After a cut without a reset, TCP retransmits at doubling intervals of
  * up to two minutes, so the member, or the whole quorum, could stay unavailable that long after the network is back. A
  * new connection is tried every second instead. Thread-safe; may block for some seconds.
- *
- * @param disconnect closes Raft's connections to a member; Raft opens new ones when needed
  */
-public record RaftReconnect(Replica replica, Consumer<NodeId> disconnect) implements Consumer<NodeId> {
+public final class RaftReconnect implements Consumer<NodeId> {
     /** How long a follower must have sent no Raft response. This spans several heartbeats. */
     private static final long SILENCE_THRESHOLD_MS = 2_000;
+
+    private final Replica replica;
+    private final Consumer<NodeId> disconnect;
+
+    /** @param disconnect closes Raft's connections to a member; Raft opens new ones when needed */
+    public RaftReconnect(Replica replica, Consumer<NodeId> disconnect) {
+        this.replica = replica;
+        this.disconnect = disconnect;
+    }
 
     /** Called when the member has stopped responding to the RPCs outside Raft. */
     @Override

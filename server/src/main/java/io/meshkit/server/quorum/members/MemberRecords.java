@@ -20,8 +20,14 @@ import java.util.Optional;
  * leaving or removed). A record is kept after its member has left the Raft configuration, so that a removed node can be
  * recognized and its id is not reused. Thread-safe.
  */
-record MemberRecords(Replica replica) {
+final class MemberRecords {
     private static final long WRITE_TIMEOUT_MS = 10_000;
+
+    private final Replica replica;
+
+    MemberRecords(Replica replica) {
+        this.replica = replica;
+    }
 
     Optional<QuorumMemberRecord> find(NodeId node) {
         return replica.read(view -> MemberRows.find(view, node.value()));

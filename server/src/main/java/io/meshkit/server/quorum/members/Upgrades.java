@@ -28,12 +28,21 @@ import java.util.concurrent.CompletableFuture;
  * Finalizes a rolling upgrade on the Raft leader, by raising the quorum's feature level to the highest one that all
  * members support. The feature level is a replicated number that enables new behaviour; it never decreases.
  * Thread-safe; blocks.
- *
- * @param version this node's software version
  */
-public record Upgrades(Replica replica, MemberCalls calls, String version) {
+public final class Upgrades {
     private static final long RPC_TIMEOUT_MS = 2_000;
     private static final long PROPOSAL_TIMEOUT_MS = 10_000;
+
+    private final Replica replica;
+    private final MemberCalls calls;
+    private final String version;
+
+    /** @param version this node's software version */
+    public Upgrades(Replica replica, MemberCalls calls, String version) {
+        this.replica = replica;
+        this.calls = calls;
+        this.version = version;
+    }
 
     /**
      * Raises the feature level, unless this is a dry run or the level is already the newest.

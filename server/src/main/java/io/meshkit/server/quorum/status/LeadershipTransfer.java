@@ -29,10 +29,8 @@ import org.slf4j.LoggerFactory;
  * Transfers the Raft leadership to another member, at an operator's request or before a planned stop. Without a named
  * target, it picks the most up-to-date member that is ready and whose disk is healthy. A follower forwards the request
  * to the leader. Thread-safe.
- *
- * @param members supplies the current voters
  */
-public record LeadershipTransfer(Replica replica, Supplier<List<NodeId>> members, MemberCalls calls) {
+public final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
     private static final long STATUS_TIMEOUT_MS = 1_000;
 
@@ -40,6 +38,17 @@ public record LeadershipTransfer(Replica replica, Supplier<List<NodeId>> members
     private static final long ATTEMPT_MS = 2_000;
 
     private static final long PAUSE_MS = 100;
+
+    private final Replica replica;
+    private final Supplier<List<NodeId>> members;
+    private final MemberCalls calls;
+
+    /** @param members supplies the current voters */
+    public LeadershipTransfer(Replica replica, Supplier<List<NodeId>> members, MemberCalls calls) {
+        this.replica = replica;
+        this.members = members;
+        this.calls = calls;
+    }
 
     /** Transfers the leadership if this node leads; otherwise asks the leader to do so. */
     public TransferLeadershipResponse transfer(TransferLeadershipRequest request, Deadline deadline) {

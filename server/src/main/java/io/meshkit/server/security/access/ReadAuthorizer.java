@@ -32,8 +32,16 @@ import org.jspecify.annotations.Nullable;
  * exists. {@link Grants} holds a caller's permissions, and its {@code check} methods return an error, or null if access
  * is allowed. Thread-safe.
  */
-public record ReadAuthorizer(AccessState access, Denials denials) {
+public final class ReadAuthorizer {
     private static final @Nullable RpcRule ANY_RPC = null;
+
+    private final AccessState access;
+    private final Denials denials;
+
+    public ReadAuthorizer(AccessState access, Denials denials) {
+        this.access = access;
+        this.denials = denials;
+    }
 
     /**
      * Checks that the watch can only match records that the caller may see, or asks to be limited to them.

@@ -4,7 +4,13 @@ import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.RegistryException;
 
 /** Counts the calls that admission control rejects, by the limit that was hit. Thread-safe. */
-record Refusals(MetricRegistry metrics) {
+final class Refusals {
+    private final MetricRegistry metrics;
+
+    Refusals(MetricRegistry metrics) {
+        this.metrics = metrics;
+    }
+
     void count(String limit) {
         metrics.counter("meshkit_admission_refused_total{limit=\"" + limit + "\"}")
                 .inc();
