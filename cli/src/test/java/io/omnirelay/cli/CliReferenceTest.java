@@ -44,6 +44,7 @@ class CliReferenceTest {
             | `OMNIRELAY_JOIN_TOKEN` | The token for `quorum join` and `mesh bootstrap join`. |
             | `MESHKIT_INSTANCE` | The default of `--instance` in `mesh config sync`. |
             | `VISUAL`, `EDITOR` | The editor for `mesh config edit`. |
+            | `OMNIRELAY_DEBUG` | With `1`, a command prints stack traces and the logs of its libraries. |
             | `OMNIRELAY_JAVA_OPTS`, `OMNIRELAY_SERVER_JAVA_OPTS` | Extra JVM flags for a command, and for a node. |
 
             Commands set these variables for the programs that they run:
