@@ -44,6 +44,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes every client mutation; {@link #write} shows its whole way through this node. Thread-safe; blocks. */
 public final class Mutations {
+    /** How much memory and time a command may use on this node. */
+    private enum Cost {
+        ORDINARY,
+        /** Requires a turn among the costly commands. */
+        HIGH
+    }
+
     private final Replica replica;
     private final TurnQueue queue;
     private final LeaderProposals proposals;
@@ -64,7 +71,18 @@ public final class Mutations {
      * @param denials records callers that were denied when the mutation was applied
      * @param keepAlive renews leases on behalf of a caller, asynchronously
      */
-    public Mutations(Replica replica, TurnQueue queue, LeaderProposals proposals, ReadBarrier barrier, Supplier<String> requestIds, int requestBytesMax, RegistryStateMachine stateMachine, RpcHandlers rpcs, Denials denials, BiConsumer<List<Long>, Principal> keepAlive, InstantSource clock) {
+    public Mutations(
+            Replica replica,
+            TurnQueue queue,
+            LeaderProposals proposals,
+            ReadBarrier barrier,
+            Supplier<String> requestIds,
+            int requestBytesMax,
+            RegistryStateMachine stateMachine,
+            RpcHandlers rpcs,
+            Denials denials,
+            BiConsumer<List<Long>, Principal> keepAlive,
+            InstantSource clock) {
         this.replica = replica;
         this.queue = queue;
         this.proposals = proposals;
@@ -87,40 +105,34 @@ public final class Mutations {
     Message write(Rpc rpc, Message request, Principal caller, Deadline deadline) {
         // Admin mutations bypass the queue, so that operators can act on an overloaded quorum.
         try (TurnQueue.Turn turn = rpc.scope() == Scope.SCOPE_ADMIN ? null : queue.join(caller.name())) {
-            // 1. Wait for the caller's turn. The retry of an applied mutation learns its outcome even under load.
+            // 1. Answer the retry of an applied mutation at once, so that it learns its outcome even under load.
             boolean isPurged = PurgedWrites.writesDocuments(request)
                     && replica.read(view -> PurgedWrites.hasPurgedContent(view, request));
-            boolean isApplied = (isPurged || (turn != null && turn.isWaiting())) && hasStoredOutcome(request, caller);
-            if (isApplied) {
+            if ((isPurged || (turn != null && turn.isWaiting())) && hasStoredOutcome(request, caller)) {
                 release(turn);
-            } else if (turn != null) {
+                return answerRetry(rpc, request, caller, isPurged, deadline);
+            }
+
+            // 2. Wait for the caller's turn.
+            if (turn != null) {
                 Waits.await(turn.whenStarted(deadline.remainingMs()), deadline);
             }
 
-            // 2. Generate secrets, wrap the request in a command, and validate it.
-            PreprocessedRequest preprocessed =
-                    rpcs.preprocessorOf(request.getClass()).preprocess(request, caller);
-            Message known = withKnownOptions(preprocessed.request());
-            if (replica.featureLevel() < FeatureLevel.UNIQUE_VERSIONS) {
-                known = DocumentWrites.beforeFinalization(known, write -> dryRun(rpc, write, caller, deadline));
-            }
-            Command command = Commands.withPayloadHash(buildCommand(known, caller));
-            // The check of a backup is only ever a dry run, so no other member has to understand it.
-            if (!command.getRestore().hasCheck()) {
-                requireFeatureLevel(command, deadline);
-            }
+            // 3. Generate secrets, wrap the request in a command, and validate it.
+            PreprocessedRequest preprocessed = preprocess(request, caller);
+            Command command = checkedCommand(rpc, preprocessed.request(), caller, deadline);
 
-            // 3. Get the outcome: from the leader, which has the command replicated and applied, or from a snapshot.
-            if (isApplied || isPurged || Commands.options(command).getDryRun()) {
+            // 4. Get the outcome: from the leader, which has the command replicated and applied, or from a snapshot.
+            if (isPurged || isDryRun(command)) {
                 barrier.confirm(deadline);
             }
-            long lingerMs = turn == null || isApplied ? 0 : ConnectionBurst.lingerMs(command, deadline.remainingMs());
-            if (isPurged && !Commands.options(command).getDryRun()) {
+            long lingerMs = turn == null ? 0 : ConnectionBurst.lingerMs(command, deadline.remainingMs());
+            if (isPurged && !isDryRun(command)) {
                 requireAcceptance(rpc, command, caller);
             }
-            CommandOutcome outcome = attempt(command, isApplied, false, lingerMs, deadline);
+            CommandOutcome outcome = attempt(command, Cost.ORDINARY, lingerMs, deadline);
 
-            // 4. Repeat a command that was too expensive for its log entry, without keeping ordinary ones waiting.
+            // 5. Repeat a command that was too expensive for its log entry, without keeping ordinary ones waiting.
             if (outcome.getPostponed()) {
                 release(turn);
                 outcome = proposals
@@ -129,17 +141,55 @@ public final class Mutations {
                                 command.getPrincipal(),
                                 outcome,
                                 deadline,
-                                () -> attempt(command, isApplied, true, 0, deadline));
+                                () -> attempt(command, Cost.HIGH, 0, deadline));
             }
-
-            // 5. Respond.
-            if (outcome.hasRejection()) {
-                throw rejection(outcome.getRejection(), rpc, caller);
-            }
-            Message response = MutationResponses.of(rpc, preprocessed, outcome);
-            renewReplayedLeases(request, response, caller);
-            return response;
+            return respond(rpc, request, preprocessed, outcome, caller);
         }
+    }
+
+    /** Answers a request whose id has a stored outcome. It needs the command to detect the reuse of an id. */
+    private Message answerRetry(Rpc rpc, Message request, Principal caller, boolean isPurged, Deadline deadline) {
+        PreprocessedRequest preprocessed = preprocess(request, caller);
+        Command command = checkedCommand(rpc, preprocessed.request(), caller, deadline);
+        barrier.confirm(deadline);
+        if (isPurged && !isDryRun(command)) {
+            requireAcceptance(rpc, command, caller);
+        }
+        CommandOutcome outcome = replay(command, Cost.ORDINARY, deadline);
+        if (outcome.getPostponed()) {
+            outcome = proposals
+                    .costlyQueue()
+                    .repeat(command.getPrincipal(), outcome, deadline, () -> replay(command, Cost.HIGH, deadline));
+        }
+        return respond(rpc, request, preprocessed, outcome, caller);
+    }
+
+    private PreprocessedRequest preprocess(Message request, Principal caller) {
+        return rpcs.preprocessorOf(request.getClass()).preprocess(request, caller);
+    }
+
+    /** Returns the request as a valid command that every member understands. */
+    private Command checkedCommand(Rpc rpc, Message request, Principal caller, Deadline deadline) {
+        Message known = withKnownOptions(request);
+        if (replica.featureLevel() < FeatureLevel.UNIQUE_VERSIONS) {
+            known = DocumentWrites.beforeFinalization(known, write -> dryRun(rpc, write, caller, deadline));
+        }
+        Command command = Commands.withPayloadHash(buildCommand(known, caller));
+        // The check of a backup is only ever a dry run, so no other member has to understand it.
+        if (!command.getRestore().hasCheck()) {
+            requireFeatureLevel(command, deadline);
+        }
+        return command;
+    }
+
+    private Message respond(
+            Rpc rpc, Message request, PreprocessedRequest preprocessed, CommandOutcome outcome, Principal caller) {
+        if (outcome.hasRejection()) {
+            throw rejection(outcome.getRejection(), rpc, caller);
+        }
+        Message response = MutationResponses.of(rpc, preprocessed, outcome);
+        renewReplayedLeases(request, response, caller);
+        return response;
     }
 
     /** Answers SimulateMutations: each mutation passes the checks of {@link #write}, and is decided on this view. */
@@ -147,9 +197,7 @@ public final class Mutations {
             StoreView view, SimulateMutationsRequest request, Principal caller, Deadline deadline) {
         Function<Message, Command> toCommand = mutation -> {
             Message valid = RequestValidator.validate(mutation, _ -> Optional.empty());
-            Message preprocessed = rpcs.preprocessorOf(valid.getClass())
-                    .preprocess(valid, caller)
-                    .request();
+            Message preprocessed = preprocess(valid, caller).request();
             requireFeatureLevel(Commands.wrap(withKnownOptions(preprocessed), caller.caller()), deadline);
             return buildCommand(preprocessed, caller);
         };
@@ -255,24 +303,25 @@ public final class Mutations {
     /**
      * Executes the command once.
      *
-     * @param mayBeCostly true if the command has a turn among the costly ones, and so may use much memory and time
      * @param lingerMs how long the command may wait to share a log entry with others
      */
-    private CommandOutcome attempt(
-            Command command, boolean isApplied, boolean mayBeCostly, long lingerMs, Deadline deadline) {
-        if (Commands.options(command).getDryRun()) {
-            return replica.read(snapshot -> stateMachine.dryRun(snapshot, command, clock.millis(), mayBeCostly));
+    private CommandOutcome attempt(Command command, Cost cost, long lingerMs, Deadline deadline) {
+        return isDryRun(command)
+                ? replica.read(view -> stateMachine.dryRun(view, command, clock.millis(), cost == Cost.HIGH))
+                : proposals.submitOnce(command, deadline, lingerMs);
+    }
+
+    /** Returns the stored outcome. Executes the command if that has expired meanwhile, or does not apply to it. */
+    private CommandOutcome replay(Command command, Cost cost, Deadline deadline) {
+        Optional<CommandOutcome> stored;
+        try (StoreSnapshot snapshot = replica.snapshot()) {
+            stored = stateMachine.earlierOutcome(snapshot, command, cost == Cost.HIGH);
         }
-        if (isApplied) {
-            try (StoreSnapshot snapshot = replica.snapshot()) {
-                // The stored outcome may have expired meanwhile.
-                Optional<CommandOutcome> stored = stateMachine.earlierOutcome(snapshot, command, mayBeCostly);
-                if (stored.isPresent()) {
-                    return stored.get();
-                }
-            }
-        }
-        return proposals.submitOnce(command, deadline, lingerMs);
+        return stored.orElseGet(() -> attempt(command, cost, 0, deadline));
+    }
+
+    private static boolean isDryRun(Command command) {
+        return Commands.options(command).getDryRun();
     }
 
     private RegistryException rejection(ErrorDetail error, Rpc rpc, Principal caller) {
