@@ -13,8 +13,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,21 +29,49 @@ final class Trials {
     private final OwnerEligibility owners;
     private final Waiting waiting;
     private final TreeMap<String, Usage> usage = new TreeMap<>();
-    private final TreeSet<String> onTrial = new TreeSet<>();
-    private final TreeSet<String> distrusted = new TreeSet<>();
-
-    /** The workers that may be restarts of the crashed ones. They share one back-off and one trial. */
-    private final TreeSet<String> restarted = new TreeSet<>();
-
-    /** When the back-off of each waiting worker ends, Unix ms. */
-    private final TreeMap<String, Long> backoffEndsMs = new TreeMap<>();
+    private final TreeMap<String, State> states = new TreeMap<>();
 
     /** The recent early crashes that no later worker has outlived, oldest first. */
     private final List<ShardFailure> crashes;
 
     private final long trialMs;
+    private final boolean hasDistrusted;
     private long lastProofMs;
     private long lastBackoffEndMs;
+
+    /** How far a worker is trusted. It is computed once from the stored records. */
+    private sealed interface State {}
+
+    /** The worker needs no trial, because there is no proven worker that could keep the shards instead. */
+    private record Exempt() implements State {}
+
+    /** The worker has passed its trial. */
+    private record Proven() implements State {}
+
+    /** The worker has passed its trial, but others have just crashed, and its lease does not yet show that it is alive. */
+    private record Unconfirmed() implements State {}
+
+    /** A state in which the worker gets at most one of the shards that others are serving. */
+    private sealed interface Unproven extends State {
+        Cause cause();
+    }
+
+    private record OnTrial(Cause cause) implements Unproven {}
+
+    /** @param untilMs when the trial begins, Unix ms */
+    private record BackingOff(Cause cause, long untilMs) implements Unproven {}
+
+    /** Why a worker must pass a trial. */
+    private enum Cause {
+        /** It has not served a shard for long enough. */
+        NEW,
+        /** It is new, and may run the same version as a worker that has just crashed. */
+        NEW_AFTER_CRASH,
+        /** It may be a restart of the workers that crashed. All such workers share one back-off and one trial. */
+        RESTARTED,
+        /** It has failed to start a shard. */
+        FAILED
+    }
 
     /** What a worker does with the namespace's active shards. */
     private static final class Usage {
@@ -70,16 +98,8 @@ final class Trials {
                 ? Backoff.MIN_MS
                 : crashes.stream().mapToLong(Trials::outlivedMs).max().orElseThrow();
         boolean hasProven = workers.stream().anyMatch(this::isProven);
-        for (NodeInfo worker : workers) {
-            WorkerFailure failure = owners.eligibility(worker.id()).failure();
-            if (failure != null) {
-                onTrial.add(worker.id());
-                distrusted.add(worker.id());
-                backOff(worker.id(), failure.getLastAt(), Backoff.ofWorker(failure));
-            } else if (hasProven) {
-                judge(worker);
-            }
-        }
+        workers.forEach(worker -> states.put(worker.id(), judge(worker, hasProven)));
+        this.hasDistrusted = states.keySet().stream().anyMatch(this::isDistrusted);
     }
 
     private void count(ShardLoad shard) {
@@ -134,31 +154,47 @@ final class Trials {
         return !isFailing(worker.id()) && sinceMs != Long.MAX_VALUE && waiting.isOver(sinceMs, trialMs);
     }
 
-    private void judge(NodeInfo worker) {
+    private State judge(NodeInfo worker, boolean hasProven) {
         String id = worker.id();
-        if (!crashes.isEmpty() && !hasSurvived(id, trialMs)) {
-            distrusted.add(id);
+        WorkerFailure failure = owners.eligibility(id).failure();
+        if (failure != null) {
+            return backOff(Cause.FAILED, failure.getLastAt(), Backoff.ofWorker(failure));
+        }
+        if (!hasProven) {
+            return new Exempt();
         }
         if (isProven(worker)) {
             lastProofMs = Math.max(lastProofMs, usage(id).served == 1 ? usage(id).servingSinceMs + trialMs : 0);
-            return;
+            return crashes.isEmpty() || hasSurvived(id, trialMs) ? new Proven() : new Unconfirmed();
         }
-        onTrial.add(id);
-        if (crashes.size() > 1
-                && worker.registeredAtMs() < Times.unixMs(crashes.getLast().getFailedAt()) + worker.leaseTtlMs()) {
-            restarted.add(id);
-            Timestamp lastAt = crashes.getLast().getFailedAt();
-            backOff(id, lastAt, Backoff.since(crashes.getFirst().getFailedAt(), lastAt));
+        if (crashes.isEmpty()) {
+            return new OnTrial(Cause.NEW);
         }
+        Timestamp lastAt = crashes.getLast().getFailedAt();
+        return crashes.size() > 1 && worker.registeredAtMs() < Times.unixMs(lastAt) + worker.leaseTtlMs()
+                ? backOff(
+                        Cause.RESTARTED,
+                        lastAt,
+                        Backoff.since(crashes.getFirst().getFailedAt(), lastAt))
+                : new OnTrial(Cause.NEW_AFTER_CRASH);
     }
 
-    private void backOff(String nodeId, Timestamp lastAt, long waitMs) {
+    private Unproven backOff(Cause cause, Timestamp lastAt, long waitMs) {
         long lastMs = Times.unixMs(lastAt);
-        if (waiting.isOver(lastMs, waitMs)) {
-            lastBackoffEndMs = Math.max(lastBackoffEndMs, Math.min(lastMs + waitMs, waiting.nowMs()));
-        } else {
-            backoffEndsMs.put(nodeId, lastMs + waitMs);
+        if (!waiting.isOver(lastMs, waitMs)) {
+            return new BackingOff(cause, lastMs + waitMs);
         }
+        lastBackoffEndMs = Math.max(lastBackoffEndMs, Math.min(lastMs + waitMs, waiting.nowMs()));
+        return new OnTrial(cause);
+    }
+
+    /** Owners that are not eligible workers have no trials. */
+    private State state(String nodeId) {
+        return states.getOrDefault(nodeId, new Exempt());
+    }
+
+    private Stream<String> workersThat(Predicate<String> condition) {
+        return states.keySet().stream().filter(condition);
     }
 
     /** Returns true if the worker has survived one of its shards for this long. Only its lease shows that, one TTL later. */
@@ -168,18 +204,30 @@ final class Trials {
                 && waiting.isOver(ofNode.servingSinceMs, durationMs + ofNode.leaseTtlMs);
     }
 
-    /** Returns true if the worker may take over a shard that another one serves. One on trial may do so only once. */
+    /**
+     * Returns true if the worker may take over a shard that another one serves. One on trial may do so only once, so the
+     * shard then counts as starting there.
+     */
     boolean admit(String nodeId) {
-        if (!onTrial.contains(nodeId)) {
-            return true;
+        return switch (state(nodeId)) {
+            case Exempt _, Proven _, Unconfirmed _ -> true;
+            case OnTrial _ -> startTrial(nodeId);
+            case BackingOff _ -> false;
+        };
+    }
+
+    private boolean startTrial(String nodeId) {
+        boolean isTaken = isRestarted(nodeId)
+                ? workersThat(this::isRestarted).anyMatch(this::hasTrialShard)
+                : hasTrialShard(nodeId);
+        if (!isTaken) {
+            usage(nodeId).starting++;
         }
-        boolean isTaken =
-                restarted.contains(nodeId) ? restarted.stream().anyMatch(this::hasTrialShard) : hasTrialShard(nodeId);
-        if (isTaken || isBackingOff(nodeId)) {
-            return false;
-        }
-        usage(nodeId).starting++;
-        return true;
+        return !isTaken;
+    }
+
+    private boolean isRestarted(String nodeId) {
+        return state(nodeId) instanceof Unproven unproven && unproven.cause() == Cause.RESTARTED;
     }
 
     private boolean hasTrialShard(String nodeId) {
@@ -193,26 +241,31 @@ final class Trials {
 
     /** Returns how many workers on trial have claimed a shard, and have not failed. */
     long countInProgress() {
-        return onTrial.stream()
+        return workersThat(this::isOnTrial)
                 .filter(id -> usage(id).hasClaimed && !isFailing(id))
                 .count();
     }
 
+    /** Also returns true while the worker backs off before its trial. */
     boolean isOnTrial(String nodeId) {
-        return onTrial.contains(nodeId);
+        return state(nodeId) instanceof Unproven;
     }
 
     boolean isBackingOff(String nodeId) {
-        return backoffEndsMs.containsKey(nodeId);
+        return state(nodeId) instanceof BackingOff;
     }
 
     /** Returns true if the worker has failed, or may run the same version as one that has just crashed. */
     boolean isDistrusted(String nodeId) {
-        return distrusted.contains(nodeId);
+        return switch (state(nodeId)) {
+            case Exempt _, Proven _ -> false;
+            case Unconfirmed _ -> true;
+            case Unproven unproven -> unproven.cause() != Cause.NEW;
+        };
     }
 
     boolean hasDistrusted() {
-        return !distrusted.isEmpty();
+        return hasDistrusted;
     }
 
     /** Returns true if the worker has failed to start a shard, and has not started one since. */
@@ -247,20 +300,21 @@ final class Trials {
 
     /** Explains why the workers that registered around the crashes wait, or returns an empty text if they do not. */
     String describeCrashBackoff() {
-        List<String> waitingIds = restarted.stream().filter(this::isBackingOff).toList();
-        if (waitingIds.isEmpty()) {
+        List<String> waitingIds =
+                workersThat(id -> isRestarted(id) && isBackingOff(id)).toList();
+        if (waitingIds.isEmpty() || !(state(waitingIds.getFirst()) instanceof BackingOff backoff)) {
             return "";
         }
         return describe(waitingIds) + " waiting until "
-                + Instant.ofEpochSecond(
-                        Math.ceilDiv(Objects.requireNonNull(backoffEndsMs.get(waitingIds.getFirst())), 1_000))
+                + Instant.ofEpochSecond(Math.ceilDiv(backoff.untilMs(), 1_000))
                 + ", because " + crashes.size() + " workers have crashed soon after taking a shard, the last one being "
                 + crashes.getLast().getNodeId();
     }
 
     /** Explains the trials that are in progress, or returns an empty text. */
     String describeTrials() {
-        List<String> ids = onTrial.stream().filter(this::hasTrialShard).toList();
+        List<String> ids =
+                workersThat(this::isOnTrial).filter(this::hasTrialShard).toList();
         return ids.isEmpty()
                 ? ""
                 : describe(ids) + " on trial, and must serve a shard for "
