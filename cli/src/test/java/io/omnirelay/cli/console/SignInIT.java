@@ -267,6 +267,8 @@ class SignInIT {
         browser.press("Continue");
         browser.press("Log out");
         browser.press("No, stay signed in");
+        // The response replaces the cookie of the session, which would be lost if the browser left before it.
+        browser.await("!location.pathname.endsWith('/session/end')");
         browser.visit(site.console());
         browser.press("Sign in with your company account");
         browser.press("Continue");
