@@ -121,19 +121,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .create();
         streamFuture.addListener(future -> {
             if (future.isSuccess()) {
-                onStreamOpened(streamFuture.getNow(), stream, call.heartbeatInterval());
+                onStreamOpened(streamFuture.getNow(), stream);
             } else {
                 stream.onLost(future.cause());
             }
         });
     }
 
-    private void onStreamOpened(QuicStreamChannel streamChannel, ClientStream stream, @Nullable Duration heartbeat) {
+    private void onStreamOpened(QuicStreamChannel streamChannel, ClientStream stream) {
         streams.put(streamChannel.streamId(), stream);
         streamChannel.closeFuture().addListener(future -> onStreamClosed(streamChannel));
-        if (heartbeat != null && watchdog != null) {
-            watchdog.startHeartbeat(heartbeat, streamChannel.closeFuture());
-        }
         stream.onOpened();
     }
 

@@ -19,7 +19,6 @@ import io.meshkit.api.internal.Quantities;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http3.DefaultHttp3Headers;
 import io.netty.handler.codec.http3.Http3Headers;
-import io.omnirelay.transport.Heartbeat;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
 import io.omnirelay.transport.grpc.wire.GrpcTimeout;
 import io.omnirelay.transport.grpc.wire.LoopQueue;
@@ -57,7 +56,6 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     private final ChannelSettings settings;
     private final MethodDescriptor<Q, R> method;
     private final CallOptions options;
-    private final @Nullable Duration heartbeatInterval;
     private final LongConsumer progress;
     private final Context context = Context.current();
     private final Context.CancellationListener contextCancelled = this::contextCancelled;
@@ -113,10 +111,6 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         this.reader = new MessageReader(maxSizeOption == null ? settings.messageBytesMax() : maxSizeOption);
         this.compressor = compressor(options.getCompressor());
         this.progress = Progress.listener(options);
-        this.heartbeatInterval = options.getOption(Heartbeat.INTERVAL);
-        if (heartbeatInterval != null && heartbeatInterval.compareTo(Duration.ZERO) <= 0) {
-            throw new IllegalArgumentException("the interval of a heartbeat must be positive: " + heartbeatInterval);
-        }
         Deadline contextDeadline = context.getDeadline();
         // The call's own deadline and the context's both apply, so use the earlier one.
         Deadline callDeadline = options.getDeadline();
@@ -239,11 +233,6 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     }
 
     // --- Called on the event loop ---
-
-    @Nullable
-    Duration heartbeatInterval() {
-        return heartbeatInterval;
-    }
 
     boolean waitsForReady() {
         return options.isWaitForReady();

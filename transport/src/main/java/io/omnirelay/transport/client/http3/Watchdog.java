@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Detects that the server of an HTTP/3 client connection was killed or is unreachable. It pings the server when no
- * packet has arrived for some time during a call, or when the socket reports an error, and declares it dead if no reply
- * follows. QUIC itself would notice only at its idle timeout, and calls would hang until then. Runs on the event loop.
+ * Closes an HTTP/3 client connection whose server is gone, which fails its calls. Resets and gRPC's keep-alive do that
+ * for TCP, but QUIC would notice only at its idle timeout. It pings the server when no packet has arrived for some time
+ * during a call, or when the socket reports an error, and declares it dead if no reply follows. Runs on the event loop.
  */
 final class Watchdog {
     /** The minimum allows for a healthy server's delayed acknowledgement (25 ms) and garbage collection pauses. */
@@ -53,31 +53,10 @@ final class Watchdog {
 
     /** Starts the periodic check, which stops when the connection closes. */
     void start() {
-        repeat(this::checkSilence, silenceTimeoutNanos / 2, channel.closeFuture());
-    }
-
-    /**
-     * Pings in each interval without incoming packets. If the server process has died, its host then reports the closed
-     * port, which triggers {@link #probeAfterSocketError}.
-     */
-    void startHeartbeat(Duration interval, Future<?> stopSignal) {
-        long intervalNanos = interval.toNanos();
-        repeat(
-                () -> {
-                    // The reply to the previous ping arrives just after the start of the interval, so a full interval
-                    // of silence would never be seen. Compare with half of it.
-                    if (packetActivity.silentNanos() >= intervalNanos / 2) {
-                        ReservedFrames.ping(channel);
-                    }
-                },
-                intervalNanos,
-                stopSignal);
-    }
-
-    private void repeat(Runnable task, long intervalNanos, Future<?> stopSignal) {
-        Future<?> timer =
-                channel.eventLoop().scheduleWithFixedDelay(task, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
-        stopSignal.addListener(done -> timer.cancel(false));
+        long intervalNanos = silenceTimeoutNanos / 2;
+        Future<?> timer = channel.eventLoop()
+                .scheduleWithFixedDelay(this::checkSilence, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+        channel.closeFuture().addListener(_ -> timer.cancel(false));
     }
 
     private void checkSilence() {

@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Stands between one client and a server. Closed, it looks to the client like a server that was killed. */
 final class UdpRelay implements AutoCloseable {
@@ -16,7 +15,6 @@ final class UdpRelay implements AutoCloseable {
 
     private final DatagramSocket socket;
     private final SocketAddress server;
-    private final AtomicInteger fromClient = new AtomicInteger();
     private volatile boolean swallows;
     private volatile boolean cutsHandshake;
 
@@ -31,11 +29,6 @@ final class UdpRelay implements AutoCloseable {
 
     int port() {
         return socket.getLocalPort();
-    }
-
-    /** Packets so far, also swallowed ones. */
-    int fromClient() {
-        return fromClient.get();
     }
 
     void swallow(boolean value) {
@@ -57,7 +50,6 @@ final class UdpRelay implements AutoCloseable {
                 boolean answer = packet.getSocketAddress().equals(server);
                 if (!answer) {
                     client = packet.getSocketAddress();
-                    fromClient.incrementAndGet();
                 }
                 boolean cut = cutsHandshake && !answer && !isOnlyInitial(packet);
                 if (!swallows && !cut) {
