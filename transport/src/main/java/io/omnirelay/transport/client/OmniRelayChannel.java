@@ -5,6 +5,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.TlsSource;
+import io.omnirelay.transport.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,8 @@ public final class OmniRelayChannel {
         public ManagedChannel build() {
             NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, port)
                     .sslContext(tls.tcp())
+                    // The threads of gRPC's own pool would stay for a minute after each name lookup.
+                    .offloadExecutor(DaemonThreads.POOL)
                     .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()))
                     .keepAliveTime(keepAlive.toMillis(), TimeUnit.MILLISECONDS)
                     .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS)

@@ -2,10 +2,9 @@ package io.omnirelay.transport.client.http3;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
-import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -15,30 +14,26 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.omnirelay.transport.client.LastConnection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The event loops and the callback pool that all HTTP/3 client channels of a process share, with helpers for their UDP
- * sockets. All threads are daemons and need no shutdown.
+ * The event loops that all HTTP/3 client channels of a process share, with helpers for their UDP sockets. A loop exists
+ * only while a channel uses it. Thread-safe.
  */
 final class ClientLoops {
-    private static final EventLoopGroup GROUP = new MultiThreadIoEventLoopGroup(
-            Runtime.getRuntime().availableProcessors(),
-            new DefaultThreadFactory("omnirelay-http3", true),
-            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    /** One loop is enough for a client of a quorum. A process with many clients gets up to one for each processor. */
+    private static final int CHANNELS_PER_LOOP = 16;
 
-    private static final Executor CALLBACK_POOL =
-            Executors.newCachedThreadPool(new DefaultThreadFactory("omnirelay-http3-callback", true));
-
-    private static final Map<EventLoop, LoopLag> USED_LOOPS = new ConcurrentHashMap<>();
+    private static final IoHandlerFactory IO_HANDLERS =
+            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    private static final ThreadFactory THREADS = new DefaultThreadFactory("omnirelay-http3", true);
+    private static final Map<SharedLoop, Integer> CHANNEL_COUNTS = new HashMap<>();
 
     /** How long to wait for the event loops to run their pending tasks. */
     private static final long STOP_TIMEOUT_MS = 100;
@@ -53,14 +48,27 @@ final class ClientLoops {
 
     private ClientLoops() {}
 
-    static EventLoop next() {
-        EventLoop loop = GROUP.next();
-        USED_LOOPS.putIfAbsent(loop, new LoopLag(loop, System::nanoTime));
+    /** Returns the loop for a new channel, which must release it when it has terminated. */
+    static synchronized SharedLoop acquire() {
+        boolean mayGrow = CHANNEL_COUNTS.size() < Runtime.getRuntime().availableProcessors();
+        SharedLoop loop = CHANNEL_COUNTS.entrySet().stream()
+                .filter(entry -> !mayGrow || entry.getValue() < CHANNELS_PER_LOOP)
+                .min(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElseGet(() -> new SharedLoop(new SingleThreadIoEventLoop(null, THREADS, IO_HANDLERS)));
+        CHANNEL_COUNTS.merge(loop, 1, Integer::sum);
         return loop;
     }
 
-    static boolean isBehind(EventLoop loop) {
-        return Objects.requireNonNull(USED_LOOPS.get(loop)).isBehind();
+    static synchronized void release(SharedLoop loop) {
+        if (CHANNEL_COUNTS.merge(loop, -1, Integer::sum) == 0) {
+            CHANNEL_COUNTS.remove(loop);
+            var unused = loop.eventLoop().shutdownGracefully(0, STOP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static synchronized List<SharedLoop> loops() {
+        return List.copyOf(CHANNEL_COUNTS.keySet());
     }
 
     /**
@@ -68,9 +76,9 @@ final class ClientLoops {
      * for these threads, because they wait for the network in native code.
      */
     private static void stop() {
-        List<EventLoop> loops = List.copyOf(USED_LOOPS.keySet());
+        List<SharedLoop> loops = loops();
         CountDownLatch stopped = new CountDownLatch(loops.size());
-        for (EventLoop loop : loops) {
+        for (SharedLoop loop : loops) {
             loop.execute(() -> {
                 stopped.countDown();
                 while (true) {
@@ -83,10 +91,6 @@ final class ClientLoops {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    static Executor callbacks() {
-        return CALLBACK_POOL;
     }
 
     static Class<? extends DatagramChannel> datagramType() {

@@ -2,7 +2,6 @@ package io.omnirelay.transport.client.http3;
 
 import io.grpc.ConnectivityState;
 import io.grpc.Status;
-import io.netty.channel.EventLoop;
 import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,7 +29,7 @@ final class ConnectionManager {
     private static final long BACKOFF_MAX_MS = 2_000;
 
     private final ChannelSettings settings;
-    private final EventLoop loop;
+    private final SharedLoop loop = ClientLoops.acquire();
     private final CountDownLatch terminationLatch = new CountDownLatch(1);
     private final Set<Http3ClientCall<?, ?>> activeCalls = new HashSet<>();
     private final Set<Http3ClientCall<?, ?>> waiting = new LinkedHashSet<>();
@@ -45,19 +44,18 @@ final class ConnectionManager {
     /** The status of the last failed connection attempt during its backoff, and null at other times. */
     private @Nullable Status lastFailure;
 
-    ConnectionManager(ChannelSettings settings, EventLoop loop) {
+    ConnectionManager(ChannelSettings settings) {
         this.settings = settings;
-        this.loop = loop;
     }
 
     /** Thread-safe. */
     boolean isDelayedLocally() {
         Connector connector = pendingConnector;
-        return (connector != null && connector.isPreparing()) || ClientLoops.isBehind(loop);
+        return (connector != null && connector.isPreparing()) || loop.isBehind();
     }
 
     /** Thread-safe. */
-    EventLoop loop() {
+    SharedLoop loop() {
         return loop;
     }
 
@@ -189,7 +187,7 @@ final class ConnectionManager {
         }
         state = ConnectivityState.CONNECTING;
         pendingConnector = Connector.connect(
-                settings, loop, packetsReceived::incrementAndGet, this::onConnected, this::onConnectFailed);
+                settings, loop.eventLoop(), packetsReceived::incrementAndGet, this::onConnected, this::onConnectFailed);
     }
 
     private Connection onConnected() {
@@ -228,7 +226,7 @@ final class ConnectionManager {
             }
         }
         notifyWaiters(waiter -> waiter.completeExceptionally(cause));
-        loop.schedule(this::endBackoff, backoffMs, TimeUnit.MILLISECONDS);
+        loop.eventLoop().schedule(this::endBackoff, backoffMs, TimeUnit.MILLISECONDS);
         backoffMs = Math.min(BACKOFF_MAX_MS, backoffMs * 2);
         closeIfShutDown();
     }
@@ -290,11 +288,12 @@ final class ConnectionManager {
     }
 
     private void closeIfShutDown() {
-        if (!shutdown || !activeCalls.isEmpty()) {
+        if (!shutdown || !activeCalls.isEmpty() || terminationLatch.getCount() == 0) {
             return;
         }
         if (connections.isEmpty() && pendingConnector == null) {
             terminationLatch.countDown();
+            ClientLoops.release(loop);
             return;
         }
         Connector connector = pendingConnector;

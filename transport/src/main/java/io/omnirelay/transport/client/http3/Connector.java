@@ -17,6 +17,7 @@ import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.concurrent.Future;
 import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
+import io.omnirelay.transport.internal.DaemonThreads;
 import io.omnirelay.transport.internal.SerialExecutor;
 import io.omnirelay.transport.internal.connections.UdpSockets;
 import java.net.InetAddress;
@@ -43,7 +44,7 @@ final class Connector {
     private static final Duration ANSWERED_TIMEOUT_MIN = Duration.ofSeconds(10);
 
     /** Creates one codec at a time, because many at once would take the CPU from the event loop. */
-    private static final Executor CODEC_CREATION = new SerialExecutor(ClientLoops.callbacks());
+    private static final Executor CODEC_CREATION = new SerialExecutor(DaemonThreads.POOL);
 
     private final ChannelSettings settings;
     private final EventLoop loop;
@@ -82,7 +83,7 @@ final class Connector {
             Consumer<Http3ConnectException> onFailed) {
         Connector connector = new Connector(settings, loop, onPacket, onConnected, onFailed);
         // Resolving a name blocks, and the event loop also serves other connections.
-        ClientLoops.callbacks().execute(connector::resolve);
+        DaemonThreads.POOL.execute(connector::resolve);
         return connector;
     }
 
@@ -152,6 +153,8 @@ final class Connector {
         currentAttempt = attempt;
         ChannelFuture socket = new Bootstrap()
                 .group(loop)
+                // The address is resolved already, and Netty's resolver would start a thread when the loop ends.
+                .disableResolver()
                 .channel(ClientLoops.datagramType())
                 .option(ChannelOption.SO_RCVBUF, UdpSockets.HTTP3_BUFFER_BYTES)
                 .option(ChannelOption.SO_SNDBUF, UdpSockets.HTTP3_BUFFER_BYTES)

@@ -5,11 +5,11 @@ import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.netty.channel.EventLoop;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.TlsSource;
 import io.omnirelay.transport.client.SharedTls;
 import io.omnirelay.transport.http3.Http3Options;
+import io.omnirelay.transport.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -30,8 +30,7 @@ public final class Http3Channel extends ManagedChannel {
 
     private Http3Channel(ChannelSettings settings) {
         this.settings = settings;
-        EventLoop loop = ClientLoops.next();
-        this.connectionManager = new ConnectionManager(settings, loop);
+        this.connectionManager = new ConnectionManager(settings);
     }
 
     /**
@@ -235,7 +234,7 @@ public final class Http3Channel extends ManagedChannel {
                     authority == null ? host + ":" + port : authority,
                     authority == null ? host : authority,
                     tls.quic(),
-                    ClientLoops.callbacks(),
+                    DaemonThreads.POOL,
                     (userAgent == null ? "" : userAgent + " ") + "omnirelay-http3",
                     connectTimeout,
                     idleTimeout,

@@ -191,7 +191,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         loopQueue.add(() -> {
             halfClosed = true;
             ClientStream currentStream = stream;
-            if (currentStream != null) {
+            if (currentStream != null && !done) {
                 currentStream.writeEnd();
             }
         });
@@ -242,7 +242,8 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         if (done) {
             return;
         }
-        if (deadline != null) {
+        // After a shutdown the call fails at once, and the event loop may have ended.
+        if (deadline != null && !connectionManager.isShutdown()) {
             long remainingNanos = deadline.timeRemaining(TimeUnit.NANOSECONDS);
             if (remainingNanos <= 0) {
                 fail(Status.DEADLINE_EXCEEDED.withDescription(
@@ -251,6 +252,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
             }
             deadlineTimer = connectionManager
                     .loop()
+                    .eventLoop()
                     .schedule(
                             () -> fail(Status.DEADLINE_EXCEEDED.withDescription(
                                     "the call did not complete within its deadline of "

@@ -23,6 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
     private long framesRead = Long.MAX_VALUE;
 
     private long deadlineCheckNanos;
-    private boolean deadlineCheckScheduled;
+    private @Nullable Future<?> deadlineCheck;
     /** Frames received since more were last requested. Used only by the stream's callbacks. */
     private int framesReceived;
 
@@ -302,6 +303,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
         synchronized (this) {
             wasOpened = settings != null;
             ended = true;
+            cancelDeadlineCheck();
             remainingCalls = List.copyOf(sentCalls.values());
             sentCalls.clear();
             framesReadByServer = framesRead;
@@ -347,11 +349,19 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
 
     /** Schedules a deadline check for that time, unless one is due earlier. The caller must hold the lock. */
     private void scheduleDeadlineCheck(long atNanos) {
-        if (!deadlineCheckScheduled || atNanos - deadlineCheckNanos < 0) {
-            deadlineCheckScheduled = true;
+        if (!ended && (deadlineCheck == null || atNanos - deadlineCheckNanos < 0)) {
+            cancelDeadlineCheck();
             deadlineCheckNanos = atNanos;
             long delay = Math.max(DEADLINE_CHECK_DELAY_NANOS_MIN, atNanos - System.nanoTime());
-            SessionChannel.schedule(() -> checkDeadlines(atNanos), Duration.ofNanos(delay));
+            deadlineCheck = SessionChannel.schedule(() -> checkDeadlines(atNanos), Duration.ofNanos(delay));
+        }
+    }
+
+    /** A pending check would keep the timer's thread alive. The caller must hold the lock. */
+    private void cancelDeadlineCheck() {
+        if (deadlineCheck != null) {
+            deadlineCheck.cancel(false);
+            deadlineCheck = null;
         }
     }
 
@@ -362,7 +372,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
             if (ended || atNanos != deadlineCheckNanos) {
                 return;
             }
-            deadlineCheckScheduled = false;
+            deadlineCheck = null;
             long now = System.nanoTime();
             long nextCheckNanos = now + options.idle().toNanos();
             for (MultiplexedCall<?, ?> call : sentCalls.values()) {

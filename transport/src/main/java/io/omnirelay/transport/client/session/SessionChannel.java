@@ -9,8 +9,8 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.omnirelay.transport.internal.DaemonThreads;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -33,7 +33,7 @@ public final class SessionChannel extends Channel {
     private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** The daemon timer for the deadlines of all sessions in the process. */
-    static final ScheduledExecutorService TIMER = createTimer();
+    private static final ScheduledExecutorService TIMER = DaemonThreads.timer("omnirelay-session");
 
     private final Channel channel;
     private final SessionOptions options;
@@ -43,10 +43,6 @@ public final class SessionChannel extends Channel {
     private long backoffNanos = BACKOFF_MIN_NANOS;
     private boolean lastOpenFailed;
     private long retryAtNanos;
-
-    private static ScheduledExecutorService createTimer() {
-        return new ScheduledThreadPoolExecutor(1, DaemonThreads.named("omnirelay-session"));
-    }
 
     /**
      * Wraps a channel.
@@ -160,7 +156,7 @@ public final class SessionChannel extends Channel {
         }
     }
 
-    static void schedule(Runnable task, Duration delay) {
-        var unused = TIMER.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    static Future<?> schedule(Runnable task, Duration delay) {
+        return TIMER.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 }

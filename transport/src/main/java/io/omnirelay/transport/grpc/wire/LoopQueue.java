@@ -1,8 +1,8 @@
 package io.omnirelay.transport.grpc.wire;
 
-import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,12 +16,12 @@ public final class LoopQueue {
     private static final Logger LOG = LoggerFactory.getLogger(LoopQueue.class);
     private static final int BATCH_TASKS_MAX = 128;
 
-    private final EventLoop loop;
+    private final Executor loop;
     private final Runnable flush;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean scheduled;
 
-    public LoopQueue(EventLoop loop, Runnable flush) {
+    public LoopQueue(Executor loop, Runnable flush) {
         this.loop = loop;
         this.flush = flush;
     }

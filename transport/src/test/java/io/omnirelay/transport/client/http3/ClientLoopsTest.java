@@ -17,14 +17,22 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ClientLoopsTest {
+    private final SharedLoop loop = ClientLoops.acquire();
+
+    @AfterEach
+    void release() {
+        ClientLoops.release(loop);
+    }
+
     @Test
     void receiveInBundles_readsAsManyInARoundAsWithout() throws Exception {
         assumeTrue(Epoll.isAvailable(), "only Linux hands over packets in bundles");
         EpollDatagramChannel socket = new EpollDatagramChannel();
-        ClientLoops.next().register(socket).sync();
+        loop.eventLoop().register(socket).sync();
         try {
             int without = readsInARound(socket);
 
@@ -53,7 +61,7 @@ class ClientLoopsTest {
                     connectAndSendOneByte(listener, others);
                 }
             });
-            ClientLoops.next().register(socket).sync();
+            loop.eventLoop().register(socket).sync();
             socket.bind(loopback).sync();
 
             sender.send(ByteBuffer.allocate(1), socket.localAddress());
