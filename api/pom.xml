@@ -83,6 +83,9 @@
               </compileSourceRoots>
               <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>
+              <!-- Every application gets these classes, and nobody needs the names of their variables. -->
+              <debuglevel>source,lines</debuglevel>
+              <parameters>false</parameters>
               <!-- Most modules wait for this step, so a core is free for the optimizing JIT compiler. -->
               <fork>true</fork>
               <executable>${java.home}/bin/javac</executable>
