@@ -52,8 +52,10 @@
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
     <dependency>
+      <!-- Only OmniRelayServer needs it, so a module that starts a server declares it. -->
       <groupId>io.grpc</groupId>
       <artifactId>grpc-services</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>

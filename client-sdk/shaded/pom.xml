@@ -80,6 +80,32 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The SDK's own module cannot check this, because its tests start servers and so declare these libraries. -->
+            <id>only-client-libraries</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <excludes>
+                    <exclude>io.grpc:grpc-services</exclude>
+                    <exclude>org.apache.ratis</exclude>
+                    <exclude>org.bouncycastle</exclude>
+                    <exclude>org.rocksdb</exclude>
+                  </excludes>
+                  <message>Only nodes use this library. Make it optional, so that applications do not get it with the SDK.</message>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <!-- Otherwise a second build would shade the result of the first. -->
@@ -129,7 +155,6 @@
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>**/module-info.class</exclude>
-                    <exclude>grpc/**/*.proto</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/native-image/**</exclude>
