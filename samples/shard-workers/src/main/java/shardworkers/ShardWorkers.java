@@ -77,12 +77,7 @@ public final class ShardWorkers {
 
     private boolean run() throws Exception {
         log("starting " + workerCount + " workers; their logs are in " + fleet.directory());
-        for (int i = 1; i <= workerCount; i++) {
-            fleet.start("worker-" + i);
-        }
-        await(() -> countRegisteredWorkers() == workerCount);
-        callInBatches(shardCount, i -> client.shards().upsertAsync(shard(i), NO_OPTIONS));
-        awaitAllShardsHaveWorkers();
+        startGradually();
 
         Report.Phase killPhase = beginPhase("killed a worker", LEASE_MS + HANDOVER_MS);
         killPhase.departures.put(System.nanoTime(), "worker-1");
@@ -113,6 +108,26 @@ public final class ShardWorkers {
         report.print(phases);
         cleanUp();
         return report.isWithinLimits();
+    }
+
+    /**
+     * Starts the workers and creates the shards a few at a time. Otherwise the starting JVMs can use up a small machine,
+     * so that workers lose their leases, and the report would count the moves with which the registry makes up for that.
+     */
+    private void startGradually() throws Exception {
+        for (int i = 1; i <= workerCount; i++) {
+            int startedCount = i;
+            fleet.start("worker-" + i);
+            await(() -> countRegisteredWorkers() == startedCount);
+        }
+        for (int created = 0; created < shardCount; ) {
+            int from = created;
+            int to = Math.min(shardCount, from + 1 + from / 4);
+            callInBatches(to - from, i -> client.shards().upsertAsync(shard(from + i), NO_OPTIONS));
+            await(() -> fleet.countActiveShards() == to);
+            created = to;
+        }
+        awaitAllShardsHaveWorkers();
     }
 
     private static Shard shard(int i) {
