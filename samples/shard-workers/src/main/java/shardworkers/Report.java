@@ -32,7 +32,7 @@ final class Report {
         final long beginNanos = System.nanoTime();
         /** The workers that left during this phase, by the time of their departure. */
         final Map<Long, String> departures = new TreeMap<>();
-        /** The workers that joined during this phase. */
+        /** The workers that joined during this phase, or shortly before it. */
         final Set<String> joinedWorkers = new HashSet<>();
         long endNanos;
 
@@ -100,17 +100,19 @@ final class Report {
         // Count the shards that each departing worker held when it left.
         long necessaryMoves = 0;
         for (Map.Entry<Long, String> departure : phase.departures.entrySet()) {
-            necessaryMoves += byShard.values().stream()
-                    .flatMap(List::stream)
-                    .filter(hold -> isHeldBy(hold, departure.getValue(), departure.getKey()))
-                    .count();
+            necessaryMoves += countHeld(departure.getValue(), departure.getKey());
         }
         int fairShare = byShard.size() / workers;
         for (String node : phase.joinedWorkers) {
-            int missingShards = Math.max(0, fairShare - fromDepartedWorkers.getOrDefault(node, 0));
+            long keptShards = phase.departures.containsValue(node) ? 0 : countHeld(node, phase.beginNanos);
+            long missingShards = Math.max(0, fairShare - keptShards - fromDepartedWorkers.getOrDefault(node, 0));
             necessaryMoves += Math.min(missingShards, fromRemainingWorkers.getOrDefault(node, 0));
         }
         return necessaryMoves;
+    }
+
+    private long countHeld(String node, long nanos) {
+        return byShard.values().stream().flatMap(List::stream).filter(hold -> isHeldBy(hold, node, nanos)).count();
     }
 
     /** Returns true if the hold is this worker's, and was active at the given time or shortly before it. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -97,7 +98,10 @@ public final class ShardWorkers {
         // nodes() lists the longest-running workers first, so the second restart below gets the remaining ones.
         restart(restartPhase, fleet.nodes().subList(0, workerCount / 2));
         if (quorumDirectory != null) {
+            Set<String> restarted = restartPhase.joinedWorkers;
             restartPhase = beginPhase("the same without the quorum's leader", FAILOVER_MS + HANDOVER_MS);
+            // A new worker gets its share only after its trial, which may end in this phase.
+            restartPhase.joinedWorkers.addAll(restarted);
             killLeader();
         }
         restart(restartPhase, fleet.nodes().subList(0, workerCount - 1 - workerCount / 2));
