@@ -30,6 +30,7 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
     private final Instant createdAt = Instant.now();
     private volatile @Nullable LeadershipHandle heldLeadership;
     private volatile @Nullable LeadershipHandle lastCampaign;
+    private volatile LockQueues.@Nullable Wait lastWait;
 
     /** True from {@link #close} until the next attempt. */
     private volatile boolean isClosed;
@@ -67,6 +68,9 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
         long start = System.nanoTime();
         long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         try (LockQueues.Wait wait = election.client().lockQueues().join(election.scope())) {
+            lastWait = wait;
+            // A later close() sees the wait, and ends it.
+            requireOpen();
             boolean mayQueue = wait.awaitPlace(timeoutNanos);
             for (int round = 0; ; round++) {
                 try {
@@ -214,6 +218,10 @@ public final class FencedLock implements BackgroundTask, AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
+        LockQueues.Wait wait = lastWait;
+        if (wait != null) {
+            wait.wake();
+        }
         LeadershipHandle handle = lastCampaign;
         heldLeadership = null;
         if (handle != null) {

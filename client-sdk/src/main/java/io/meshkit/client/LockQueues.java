@@ -1,8 +1,10 @@
 package io.meshkit.client;
 
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,38 +14,35 @@ import java.util.concurrent.TimeUnit;
 final class LockQueues {
     private static final int IN_REGISTRY_MAX = 8;
 
-    /** Guarded by this. A name is forgotten with its last contender. */
-    private final Map<String, Queue> byName = new HashMap<>();
+    /** The contenders for each name, in order. Guarded by this. A name is forgotten with its last contender. */
+    private final Map<String, Set<Wait>> byName = new HashMap<>();
 
-    private static final class Queue {
-        final Semaphore places = new Semaphore(IN_REGISTRY_MAX, true);
-        int contenders;
-    }
-
-    /** One contender's wait, which it closes when it has the lock or gives up. Not thread-safe. */
+    /** One contender's wait, which it closes when it has the lock or gives up. */
     final class Wait implements AutoCloseable {
         private final String name;
-        private final Queue queue;
-        private boolean hasPlace;
+        private final Set<Wait> queue;
+        private final CountDownLatch woken = new CountDownLatch(1);
 
-        private Wait(String name, Queue queue) {
+        private Wait(String name, Set<Wait> queue) {
             this.name = name;
             this.queue = queue;
         }
 
-        /** Returns true once the contender may join the registry's queue, or false after the timeout. */
+        /** Returns true once the contender may join the registry's queue or is woken, or false after the timeout. */
         boolean awaitPlace(long timeoutNanos) throws InterruptedException {
-            hasPlace = queue.places.tryAcquire(timeoutNanos, TimeUnit.NANOSECONDS);
-            return hasPlace;
+            return woken.await(timeoutNanos, TimeUnit.NANOSECONDS);
+        }
+
+        void wake() {
+            woken.countDown();
         }
 
         @Override
         public void close() {
-            if (hasPlace) {
-                queue.places.release();
-            }
             synchronized (LockQueues.this) {
-                if (--queue.contenders == 0) {
+                queue.remove(this);
+                wakeFirst(queue);
+                if (queue.isEmpty()) {
                     byName.remove(name);
                 }
             }
@@ -51,8 +50,14 @@ final class LockQueues {
     }
 
     synchronized Wait join(String name) {
-        Queue queue = byName.computeIfAbsent(name, _ -> new Queue());
-        queue.contenders++;
-        return new Wait(name, queue);
+        Set<Wait> queue = byName.computeIfAbsent(name, _ -> new LinkedHashSet<>());
+        Wait wait = new Wait(name, queue);
+        queue.add(wait);
+        wakeFirst(queue);
+        return wait;
+    }
+
+    private static void wakeFirst(Set<Wait> queue) {
+        queue.stream().limit(IN_REGISTRY_MAX).forEach(Wait::wake);
     }
 }

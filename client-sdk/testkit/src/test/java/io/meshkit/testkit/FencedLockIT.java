@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -118,6 +119,26 @@ class FencedLockIT {
 
             assertThatThrownBy(waiting::get).hasMessageContaining("was closed while a thread waited");
             assertThat(holder.isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    void close_endsTheWaitOfAThreadThatHasNoPlaceInTheRegistrysQueue(MeshKitClient client) throws Exception {
+        List<FencedLock> queued =
+                Stream.generate(() -> client.lock("crowded")).limit(8).toList();
+        try (FencedLock holder = client.lock("crowded").lock()) {
+            queued.forEach(lock -> Thread.startVirtualThread(new FutureTask<>(lock::lock)));
+            Await.until(() -> client.leadership("crowded").get().getCandidatesCount() == queued.size());
+            FencedLock closed = client.lock("crowded");
+            FutureTask<FencedLock> waiting = new FutureTask<>(closed::lock);
+            Thread thread = Thread.startVirtualThread(waiting);
+            Await.until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+
+            closed.close();
+
+            assertThatThrownBy(waiting::get).hasMessageContaining("was closed while a thread waited");
+            assertThat(holder.isHeld()).isTrue();
+            queued.forEach(FencedLock::close);
         }
     }
 }
