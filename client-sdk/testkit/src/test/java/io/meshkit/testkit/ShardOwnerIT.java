@@ -43,6 +43,9 @@ class ShardOwnerIT {
 
         @Override
         public void release(OwnedShard shard) {
+            assertThat(Thread.currentThread().isVirtual())
+                    .as("needs a carrier, which may all be busy")
+                    .isFalse();
             assertThat(shard.isOwned()).isTrue();
         }
 
