@@ -66,6 +66,9 @@ class ServiceManagerIT {
                     Map.of(
                             "OMNIRELAY_NODE_DATA_DIR",
                             directory.resolve("empty").toString(),
+                            // Otherwise only node-1 knows of the loss, and a slow start does not wait for its answer.
+                            "OMNIRELAY_NODE_INITIAL_STATE",
+                            "existing",
                             "NOTIFY_SOCKET",
                             socket.toString(),
                             "WATCHDOG_USEC",
