@@ -14,8 +14,7 @@ public final class DaemonThreads {
     private static final long IDLE_SECONDS = 1;
 
     /** Resolves names for all client channels, and runs the callbacks of calls that have no executor. */
-    public static final Executor POOL = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), named("omnirelay-client"));
+    public static final Executor POOL = pool(named("omnirelay-client"));
 
     private DaemonThreads() {}
 
@@ -23,9 +22,15 @@ public final class DaemonThreads {
         return Thread.ofPlatform().name(name).daemon().factory();
     }
 
+    /** Returns a pool that runs each task at once, and needs no shutdown, because its threads end when they are idle. */
+    public static Executor pool(ThreadFactory threads) {
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    }
+
     /** Returns a timer that needs no shutdown, because its thread ends when all tasks have run or been cancelled. */
-    public static ScheduledExecutorService timer(String name) {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, named(name));
+    public static ScheduledExecutorService timer(ThreadFactory threads) {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads);
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);

@@ -1,11 +1,8 @@
 package io.meshkit.client.internal.threads;
 
+import io.omnirelay.transport.internal.DaemonThreads;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -19,14 +16,11 @@ import java.util.concurrent.atomic.AtomicInteger;
  * every carrier, and stop the watches that they wait for.
  */
 public final class ClientThreads {
-    /** Short, so that the threads of a burst, and those of the last client, do not stay for long. */
-    private static final long IDLE_SECONDS = 1;
-
     /** Client threads for the steps of background tasks, which may wait for a call. */
-    public static final Executor BACKGROUND = pool(clientThreads("meshkit-background"));
+    public static final Executor BACKGROUND = DaemonThreads.pool(clientThreads("meshkit-background"));
 
     /** Threads for the application's callbacks. */
-    public static final Executor CALLBACKS = pool(applicationThreads("meshkit-callback"));
+    public static final Executor CALLBACKS = DaemonThreads.pool(applicationThreads("meshkit-callback"));
 
     /** Runs the steps of all watches. */
     public static final Executor WATCHES = growingPool("meshkit-watch");
@@ -69,21 +63,7 @@ public final class ClientThreads {
         };
     }
 
-    /** Creates the thread of {@link ClientTimer}, which exits when no client is left. */
-    static ScheduledThreadPoolExecutor timer() {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, clientThreads("meshkit-timer"));
-        timer.setRemoveOnCancelPolicy(true);
-        timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-        timer.allowCoreThreadTimeOut(true);
-        return timer;
-    }
-
-    private static Executor pool(ThreadFactory threads) {
-        return new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
-    }
-
     private static Executor growingPool(String name) {
-        return new GrowingPool(pool(applicationThreads(name)));
+        return new GrowingPool(DaemonThreads.pool(applicationThreads(name)));
     }
 }

@@ -1,9 +1,10 @@
 package io.meshkit.client.internal.threads;
 
+import io.omnirelay.transport.internal.DaemonThreads;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,7 +17,8 @@ public final class ClientTimer implements Scheduler {
     /** Delays end at multiples of this time, so that one wake-up runs all tasks that are due. */
     private static final long RESOLUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private static final ScheduledThreadPoolExecutor THREAD = ClientThreads.timer();
+    private static final ScheduledExecutorService THREAD =
+            DaemonThreads.timer(ClientThreads.clientThreads("meshkit-timer"));
 
     private final Map<Long, Future<?>> pending = new HashMap<>();
     private long lastId;

@@ -33,7 +33,7 @@ public final class SessionChannel extends Channel {
     private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** The daemon timer for the deadlines of all sessions in the process. */
-    private static final ScheduledExecutorService TIMER = DaemonThreads.timer("omnirelay-session");
+    private static final ScheduledExecutorService TIMER = DaemonThreads.timer(DaemonThreads.named("omnirelay-session"));
 
     private final Channel channel;
     private final SessionOptions options;
