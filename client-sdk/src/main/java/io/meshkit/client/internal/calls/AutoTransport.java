@@ -6,6 +6,7 @@ import io.meshkit.client.DowngradeEvent;
 import io.meshkit.client.DowngradeReason;
 import io.meshkit.client.TransportKind;
 import io.meshkit.client.TransportStats;
+import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.threads.Scheduler;
 import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.client.http3.Http3ConnectException;
@@ -14,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -168,7 +168,7 @@ final class AutoTransport implements NodeTransport {
             if (failure == null) {
                 onConnected();
             } else {
-                onConnectFailed(failure instanceof CompletionException ? failure.getCause() : failure);
+                onConnectFailed(Problems.unwrap(failure));
             }
         });
     }

@@ -3,6 +3,7 @@ package io.meshkit.client.internal.calls;
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Reply;
+import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.ListLeasesRequest;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +43,9 @@ public final class LeaseSplit {
 
     /** Like the other overload, but takes the error from the exception of a failed future. */
     public static Set<Long> primaryLeaseIds(List<Long> ids, @Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof RegistryException rejection ? primaryLeaseIds(ids, rejection.detail()) : Set.of();
+        return failure != null && Problems.unwrap(failure) instanceof RegistryException rejection
+                ? primaryLeaseIds(ids, rejection.detail())
+                : Set.of();
     }
 
     /** Makes the call, and repeats it as two calls with a merged response if its leases span regions. */
