@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * the problem and backs off.
  *
  * <p>Steps never overlap. Each runs on a platform thread, and a pause holds no thread (docs/adr/clients.md). The loop
- * begins with its first wake-up, and closing its supervision cancels every pause. Thread-safe.
+ * begins with its first wake-up, and closing its supervision cancels every pause. A wake-up without a delay then still
+ * runs one step. Thread-safe.
  */
 public final class Loop {
     /** The pause of a task that has nothing to do. */
@@ -23,7 +24,7 @@ public final class Loop {
     /** What a loop repeats. */
     @FunctionalInterface
     public interface Task {
-        /** Does what is due, and returns the pause. It may wait for calls, but not for the application's code. */
+        /** Does what is due, and returns the pause. It may wait for calls, but not long for the application's code. */
         Duration step();
 
         /** Returns the pause after a step has thrown. The problem has been reported. */
