@@ -1,5 +1,9 @@
 package io.meshkit.testing;
 
+import java.util.concurrent.Future;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
@@ -12,7 +16,7 @@ import org.awaitility.core.ConditionFactory;
  * other threads are left alone, because several tests run at the same time.
  */
 public final class Await {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    public static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int FREQUENT_CHECKS = 200;
 
     private Await() {}
@@ -24,6 +28,10 @@ public final class Await {
     /** @param what names the condition if the wait fails */
     public static void until(String what, Callable<Boolean> condition) {
         patiently().alias(what).until(condition);
+    }
+
+    public static <T> T result(Future<T> future) throws ExecutionException, InterruptedException, TimeoutException {
+        return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** For conditions that are expensive to check, and for waiting on an assertion or a value. */

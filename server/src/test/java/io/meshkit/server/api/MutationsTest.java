@@ -3,6 +3,7 @@ package io.meshkit.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.meshkit.testing.Await;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Duration;
@@ -90,6 +91,7 @@ class MutationsTest {
             NodeClock.system());
     private final Rpc verb = Rpc.of(PeerServiceGrpc.getRegisterPeerMethod());
     private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
+    private boolean isQueueFull;
 
     @AfterEach
     void stop() {
@@ -97,8 +99,8 @@ class MutationsTest {
     }
 
     private Message sendTwice(MethodDescriptor<?, ?> rpc, Message request) {
-        mutations.write(Rpc.of(rpc), request, TESTER, Deadline.inMs(5_000));
-        return WireForm.whole(mutations.write(Rpc.of(rpc), request, TESTER, Deadline.inMs(5_000)));
+        mutations.write(Rpc.of(rpc), request, TESTER, deadline());
+        return WireForm.whole(mutations.write(Rpc.of(rpc), request, TESTER, deadline()));
     }
 
     private static MutationOptions requestId(String id) {
@@ -110,7 +112,12 @@ class MutationsTest {
     }
 
     private PeerMutationResponse register(RegisterPeerRequest request) {
-        return (PeerMutationResponse) WireForm.whole(mutations.write(verb, request, TESTER, Deadline.inMs(5_000)));
+        return (PeerMutationResponse) WireForm.whole(mutations.write(verb, request, TESTER, deadline()));
+    }
+
+    /** Only a call that waits in a full queue is meant to reach its deadline. */
+    private Deadline deadline() {
+        return Deadline.inMs(isQueueFull ? 5_000 : Await.LIMIT.toMillis());
     }
 
     private Future<PeerMutationResponse> registerAsync(String id) {
@@ -122,6 +129,7 @@ class MutationsTest {
     }
 
     private List<TurnQueue.Turn> fillTheQueue() {
+        isQueueFull = true;
         return Stream.generate(() -> queue.join("other"))
                 .limit(QUEUE_RUNNING_MAX)
                 .toList();
@@ -191,9 +199,9 @@ class MutationsTest {
             public void onStateReplaced(long index) {}
         });
 
-        mutations.write(verb, registration("p1", "before"), alice, Deadline.inMs(5_000));
+        mutations.write(verb, registration("p1", "before"), alice, deadline());
         replica.raiseToNewestFeatureLevel();
-        mutations.write(verb, registration("p2", "after"), alice, Deadline.inMs(5_000));
+        mutations.write(verb, registration("p2", "after"), alice, deadline());
 
         assertThat(names).containsExactly("", "Alice");
     }
@@ -285,7 +293,7 @@ class MutationsTest {
         FakeLeader.Forwarded call = leader.forwarded(0);
         call.answer().complete(replica.apply(call.command()));
 
-        assertThat(response.get(10, TimeUnit.SECONDS).getPeer().getId()).isEqualTo("p1");
+        assertThat(Await.result(response).getPeer().getId()).isEqualTo("p1");
         assertThat(call.command()).isEqualTo(Commands.withPayloadHash(call.command()));
     }
 
@@ -296,7 +304,7 @@ class MutationsTest {
         FakeLeader.Forwarded call = leader.forwarded(0);
         call.answer().complete(replica.apply(call.command()));
 
-        assertThat(response.get(10, TimeUnit.SECONDS).getResult().getRevision()).isEqualTo(1);
+        assertThat(Await.result(response).getResult().getRevision()).isEqualTo(1);
         assertThat(call.leader()).isEqualTo(FakeReplica.OTHER);
         assertThat(call.term()).isEqualTo(2);
         assertThat(leader.forwarded).hasSize(1);
@@ -311,7 +319,7 @@ class MutationsTest {
         replica.apply(lost.command());
         replica.elect(Optional.of(FakeReplica.SELF));
 
-        PeerMutationResponse answered = response.get(10, TimeUnit.SECONDS);
+        PeerMutationResponse answered = Await.result(response);
 
         assertThat(answered.getResult().getReplayed()).isTrue();
         assertThat(answered.getResult().getRevision()).isEqualTo(1);
@@ -344,7 +352,7 @@ class MutationsTest {
         leader.forwarded(0).answer().completeExceptionally(FakeReplica.failure(ErrorCode.LEADERSHIP_LOST));
         replica.elect(Optional.empty());
 
-        assertThat(failure.get(10, TimeUnit.SECONDS).detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
+        assertThat(Await.result(failure).detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
     }
 
     @Test

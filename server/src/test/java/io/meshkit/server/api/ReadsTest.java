@@ -3,6 +3,7 @@ package io.meshkit.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.meshkit.testing.Await;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
@@ -128,7 +129,7 @@ class ReadsTest {
                 readers.submit(() -> get(level(ReadLevel.READ_LEVEL_AT_LEAST).setMinRevision(2), 10_000));
         replica.apply(Peers.register("p2"));
 
-        assertThat(read.get(10, TimeUnit.SECONDS).getReadInfo().getRevision()).isEqualTo(2);
+        assertThat(Await.result(read).getReadInfo().getRevision()).isEqualTo(2);
         assertThat(replica.readIndexCalls).hasValue(0);
     }
 

@@ -117,7 +117,7 @@ class PeerCallsTest {
     }
 
     private static <T> T get(CompletableFuture<T> answer) throws Exception {
-        return answer.get(10, TimeUnit.SECONDS);
+        return Await.result(answer);
     }
 
     private static ErrorCode failure(CompletableFuture<?> answer) throws Exception {

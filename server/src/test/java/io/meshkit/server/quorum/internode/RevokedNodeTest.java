@@ -3,6 +3,7 @@ package io.meshkit.server.quorum.internode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.meshkit.testing.Await;
 import com.codahale.metrics.Counter;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -133,7 +134,7 @@ class RevokedNodeTest {
     }
 
     private static <T> T get(CompletableFuture<T> answer) throws Exception {
-        return answer.get(15, TimeUnit.SECONDS);
+        return Await.result(answer);
     }
 
     private RegistryException refusal() {

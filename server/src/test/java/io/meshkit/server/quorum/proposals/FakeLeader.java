@@ -1,5 +1,6 @@
 package io.meshkit.server.quorum.proposals;
 
+import io.meshkit.testing.Await;
 import io.grpc.MethodDescriptor;
 import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.internal.v1.ReadIndexResponse;
@@ -63,7 +64,7 @@ public final class FakeLeader implements LeaderProposals.Forwarder, MemberCalls 
     }
 
     private void await(List<?> calls, int n) throws InterruptedException {
-        Deadline deadline = Deadline.inMs(10_000);
+        Deadline deadline = Deadline.inMs(Await.LIMIT.toMillis());
         while (calls.size() <= n) {
             if (deadline.passed()) {
                 throw new AssertionError("call " + n + " did not come");

@@ -3,6 +3,7 @@ package io.meshkit.server.quorum.proposals;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.meshkit.testing.Await;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.api.FakeReplica;
@@ -31,11 +32,11 @@ class ReadBarrierTest {
     }
 
     private Future<ReadBarrier.Confirmed> read() {
-        return readers.submit(() -> barrier.confirm(Deadline.inMs(10_000)));
+        return readers.submit(() -> barrier.confirm(Deadline.inMs(Await.LIMIT.toMillis())));
     }
 
     private static <T> T get(Future<T> future) throws Exception {
-        return future.get(10, TimeUnit.SECONDS);
+        return Await.result(future);
     }
 
     @Test
