@@ -7,6 +7,8 @@ import static io.meshkit.api.ErrorCode.REVISION_MISMATCH;
 import static io.meshkit.api.ErrorCode.STALE_FENCING_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import io.meshkit.domain.kernel.FeatureLevel;
 import com.google.protobuf.Message;
 import io.meshkit.domain.shards.ShardChecksum;
 import io.meshkit.v1.ListShardHistoryRequest;
@@ -201,6 +203,23 @@ class ShardHandlersTest {
             assertThat(epoch(registry.mutate(Make.assign("ns", "s", "p")))).isEqualTo(4);
             registry.mutate(Make.deleteShard("ns", "s"));
             assertThat(epoch(registry.mutate(Make.shard("ns", "s", "p")))).isEqualTo(6);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ownerEpoch_deletedBeforeOrAfterTheUpgrade_continues(boolean isUpgradedFirst) {
+        try (Registry registry = new Registry().atLevel(FeatureLevel.OLDEST_SERVED)) {
+            registry.mutate(P);
+            if (isUpgradedFirst) {
+                registry.atNewestLevel();
+            }
+            assertThat(epoch(registry.mutate(S))).isEqualTo(1);
+            registry.mutate(Make.deleteShard("ns", "s"));
+            registry.atNewestLevel();
+
+            assertThat(epoch(registry.mutate(Make.shard("ns", "other", "p")))).isEqualTo(1);
+            assertThat(epoch(registry.mutate(S))).isEqualTo(3);
         }
     }
 

@@ -177,6 +177,9 @@ public final class FeatureLevel {
     /** Records, approvals and releases keep the display names of the people who have changed them. */
     public static final int DISPLAY_NAMES = 8;
 
+    /** A row says that no shard has been deleted, so that new shards need no search for their history. */
+    public static final int DELETED_SHARDS = 8;
+
     /**
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.

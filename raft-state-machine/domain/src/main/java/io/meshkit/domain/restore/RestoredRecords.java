@@ -1,5 +1,6 @@
 package io.meshkit.domain.restore;
 
+import io.meshkit.domain.shards.DeletedShards;
 import com.google.protobuf.Message;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.clusters.ClusterKind;
@@ -74,6 +75,7 @@ final class RestoredRecords {
                 .filter(Objects::nonNull)
                 .toList();
         CLEARED_KINDS.forEach(kind -> restoration.clear(kind, kind.onRestore().indexes()));
+        DeletedShards.onRemoved(context);
         restoration.clearLeases();
         restoration.clearQuotas(NamespaceCounts.prefix());
         regionClusters.forEach(cluster -> restoration.put(ClusterKind.CLUSTER.refOf(cluster), cluster));

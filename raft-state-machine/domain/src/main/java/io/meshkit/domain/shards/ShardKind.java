@@ -142,12 +142,14 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
     private static long lastEpochInHistory(CommandContext context, String namespace, String shardId) {
         StoreView view = context.view();
         byte[] prefix = historyPrefix(namespace, shardId);
-        try (Cursor cursor = view.scanDescending(Tables.HISTORY, prefix, Keys.prefixEnd(prefix))) {
-            if (cursor.next()) {
-                return Bytes.parse(ShardHistory.parser(), cursor.value()).getOwnerEpoch();
+        if (DeletedShards.mayExist(context)) {
+            try (Cursor cursor = view.scanDescending(Tables.HISTORY, prefix, Keys.prefixEnd(prefix))) {
+                if (cursor.next()) {
+                    return Bytes.parse(ShardHistory.parser(), cursor.value()).getOwnerEpoch();
+                }
             }
-            return context.featureLevel() >= FeatureLevel.UNUSED_RECORDS ? ForgottenShards.highestEpoch(view) : 0;
         }
+        return context.featureLevel() >= FeatureLevel.UNUSED_RECORDS ? ForgottenShards.highestEpoch(view) : 0;
     }
 
     @Override
@@ -210,6 +212,7 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
                     .setStatus(before.getStatus())
                     .setOwnerEpoch(before.getOwnerEpoch() + (previousOwner.isEmpty() ? 0 : 1))
                     .setDeleted(true);
+            DeletedShards.onRemoved(context);
         }
         Shard shard = Objects.requireNonNull(after == null ? before : after);
         byte[] key = new KeyWriter()

@@ -1,5 +1,6 @@
 package io.meshkit.domain.upkeep;
 
+import io.meshkit.domain.shards.DeletedShards;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Dedupe;
@@ -126,6 +127,7 @@ public final class UpkeepHandlers {
             // batches.
             PeerIndexes.backfill(context.view(), context.featureLevel(), request.getLevel(), context::putIndexRow);
             ShardLabelIndex.begin(context, request.getLevel());
+            DeletedShards.begin(context, request.getLevel());
             Dedupe.onFeatureLevelRaised(context, request.getLevel());
             if (context.featureLevel() < FeatureLevel.STORAGE_CHARGES
                     && request.getLevel() >= FeatureLevel.STORAGE_CHARGES) {
