@@ -109,11 +109,11 @@ public final class AuditCommand {
                         AuditServiceGrpc.getListAuditHeadsMethod(),
                         toHeadsRequest(request),
                         AuditEntry.class,
-                        Tables.AUDIT,
+                        Tables.audit(request),
                         flags);
             } else {
                 mesh.list(
-                        session, AuditServiceGrpc.getListAuditMethod(), request, AuditEntry.class, Tables.AUDIT, flags);
+                        session, AuditServiceGrpc.getListAuditMethod(), request, AuditEntry.class, Tables.audit(request), flags);
             }
         }
         return 0;

@@ -158,7 +158,7 @@ public final class SharedVerbs {
                             AuditServiceGrpc.getListAuditMethod(),
                             request,
                             AuditEntry.class,
-                            Tables.AUDIT,
+                            Tables.audit(request),
                             flags);
         }
         return 0;

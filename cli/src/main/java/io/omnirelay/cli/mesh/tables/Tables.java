@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.tables;
 
+import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ConfigVersionState;
@@ -73,21 +74,24 @@ public final class Tables {
             .text("CAPABILITIES", v -> String.join(",", v.getCapabilitiesList()))
             .build();
 
-    public static final Table<AuditEntry> AUDIT = Table.<AuditEntry>builder()
-            .number("REVISION", AuditEntry::getRevision)
-            .text("TIME", a -> Names.format(a.getTime()))
-            .important("ACTOR", a -> Texts.actor(a.getActor(), a.getActorName()))
-            .important("VERB", AuditEntry::getVerb)
-            .important(
-                    "RECORD",
-                    a -> a.getDeniedCount() > 0
-                            ? summarizeDenied(a.getDeniedList())
-                            : summarizeChanges(a.getChangesList()))
-            .text("TICKET", AuditEntry::getChangeTicket)
-            .prose("REASON", AuditEntry::getReason)
-            .build();
-
     private Tables() {}
+
+    /** Returns the table of audit entries. Of several records in an entry, it names the one that was asked for. */
+    public static Table<AuditEntry> audit(ListAuditRequest request) {
+        return Table.<AuditEntry>builder()
+                .number("REVISION", AuditEntry::getRevision)
+                .text("TIME", a -> Names.format(a.getTime()))
+                .important("ACTOR", a -> Texts.actor(a.getActor(), a.getActorName()))
+                .important("VERB", AuditEntry::getVerb)
+                .important(
+                        "RECORD",
+                        a -> a.getDeniedCount() > 0
+                                ? summarizeDenied(a.getDeniedList())
+                                : summarizeChanges(a.getChangesList(), request))
+                .text("TICKET", AuditEntry::getChangeTicket)
+                .prose("REASON", AuditEntry::getReason)
+                .build();
+    }
 
     private static String state(ConfigVersion version) {
         if (version.getState() == ConfigVersionState.CONFIG_VERSION_STATE_UNDONE && !version.getPurged()) {
@@ -101,13 +105,17 @@ public final class Tables {
         return version.getPurged() ? (release.isEmpty() ? "" : release + ",") + "purged" : release;
     }
 
-    private static String summarizeChanges(List<RecordChange> changes) {
+    private static String summarizeChanges(List<RecordChange> changes, ListAuditRequest request) {
         if (changes.isEmpty()) {
             return "";
         }
-        RecordChange first = changes.get(0);
+        RecordChange shown = changes.stream()
+                .filter(change -> change.getKind().equals(request.getKind())
+                        && change.getName().equals(request.getName()))
+                .findFirst()
+                .orElse(changes.getFirst());
         String remainderSuffix = changes.size() > 1 ? " +" + (changes.size() - 1) : "";
-        return first.getKind() + " " + first.getName() + remainderSuffix;
+        return shown.getKind() + " " + shown.getName() + remainderSuffix;
     }
 
     /** Summarizes denied calls by their total and the first one, such as {@code denied 12: bob CordonPeer +2}. */

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.ops.imports;
 
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -65,6 +67,7 @@ public final class PlanRun {
     private final Set<Reference> finished = ConcurrentHashMap.newKeySet();
 
     private boolean isUnavailable;
+    private boolean wasBatchRefused;
 
     /** @param onResult receives each record's result, on the thread that runs the plan */
     public PlanRun(
@@ -101,8 +104,60 @@ public final class PlanRun {
         boolean isConcurrent =
                 group.size() > 1 && concurrency > 1 && group.getFirst().change().kind() != RecordAdapters.CLUSTER;
         List<Step> overtaken = new ArrayList<>();
-        send(group, isConcurrent ? concurrency : 1, "", isConcurrent ? overtaken : null);
+        send(createInBatches(group), isConcurrent ? concurrency : 1, "", isConcurrent ? overtaken : null);
         send(overtaken, 1, "-again", null);
+    }
+
+    /** Sends the creations that fill a batch, and returns the steps that are left to be sent one by one. */
+    private List<Step> createInBatches(List<Step> group) {
+        if (Math.min(group.size(), concurrency) < CreationBatch.SIZE
+                || !client.mayTransact(group.getFirst().change().kind())) {
+            return group;
+        }
+        Set<Step> reported = Collections.newSetFromMap(new IdentityHashMap<>());
+        InFlight calls = new InFlight();
+        CreationBatch batch = new CreationBatch();
+        for (Step step : group) {
+            calls.awaitFewerThan(concurrency / CreationBatch.SIZE);
+            if (endedEarly() || wasBatchRefused) {
+                break;
+            }
+            if (!dependsOnFailed(step.change())) {
+                batch.offer(step);
+            }
+            if (batch.isFull()) {
+                Message request = batch.request();
+                List<Step> steps = batch.steps();
+                calls.add(
+                        client.send(request, optionsOf(request, "", "")).thenApply(_ -> Optional.<ImportResult>empty()),
+                        call -> reported.addAll(reportBatch(steps, call)));
+                batch = new CreationBatch();
+            }
+        }
+        calls.awaitAll();
+        return group.stream().filter(step -> !reported.contains(step)).toList();
+    }
+
+    /**
+     * Returns the steps whose results it has reported. A refused batch has changed nothing, and its error is not that of
+     * each record. Its steps are therefore sent again by themselves, as are all later ones.
+     */
+    private List<Step> reportBatch(List<Step> steps, CompletableFuture<Optional<ImportResult>> call) {
+        ImportResult first = await(steps.getFirst().change(), call);
+        if (first.outcome() == Outcome.FAILED && !showsUnavailability(first)) {
+            wasBatchRefused = true;
+            return List.of();
+        }
+        steps.forEach(step -> report(step, await(step.change(), call)));
+        return steps;
+    }
+
+    private boolean dependsOnFailed(Change change) {
+        return !failed.isEmpty() && change.newReferences().stream().anyMatch(failed::contains);
+    }
+
+    private static boolean showsUnavailability(ImportResult result) {
+        return UNAVAILABLE_CODES.stream().anyMatch(result::hasCode);
     }
 
     /** @param refused if set, receives the steps that may have failed only because they arrived out of order */
@@ -118,7 +173,7 @@ public final class PlanRun {
             if (endedEarly()) {
                 break;
             }
-            if (!failed.isEmpty() && change.newReferences().stream().anyMatch(failed::contains)) {
+            if (dependsOnFailed(change)) {
                 report(step, change.result(Outcome.NOT_TRIED));
                 continue;
             }
@@ -207,7 +262,7 @@ public final class PlanRun {
     }
 
     private void report(Step step, ImportResult result) {
-        isUnavailable |= UNAVAILABLE_CODES.stream().anyMatch(result::hasCode);
+        isUnavailable |= showsUnavailability(result);
         if (result.outcome() == Outcome.FAILED || result.outcome() == Outcome.NOT_TRIED) {
             failed.add(step.change().reference());
         }

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.imports;
 
+import io.meshkit.v1.TransactionServiceGrpc;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -111,6 +112,11 @@ public final class RecordClient {
     CompletableFuture<Message> send(Message request, MutationOptions options) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("options");
         return call(request.toBuilder().setField(field, options).build());
+    }
+
+    /** Returns true if the caller may change at least some records of the kind in a transaction. */
+    boolean mayTransact(RecordAdapter adapter) {
+        return rights.get().mayCall(TransactionServiceGrpc.getTransactMethod(), adapter.kind());
     }
 
     static SimulatedMutation simulated(Message request) {
