@@ -69,7 +69,7 @@ console() { CONSOLE_PERCENT=$(size 100 10) checks console; }
 
 consul() {
     CONSUL_SEED=$seed SPRING_BOOTS=$(some 3 4) \
-        within $((2 * spare_s)) .ci/checks/consul $(some differential clients spring migration invariant outage bench)
+        within $((2 * spare_s)) .ci/checks/consul $(some differential clients spring migration invariant outage)
 }
 
 portability() { within "$spare_s" .ci/checks/portability no_proc $(some maven powershell windows); }

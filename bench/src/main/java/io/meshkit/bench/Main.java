@@ -3,15 +3,11 @@ package io.meshkit.bench;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.bench.micro.MicroCommand;
-import io.meshkit.bench.run.ConsulCommand;
 import io.meshkit.bench.run.DetectionCommand;
 import io.meshkit.bench.run.EverydayCommand;
 import io.meshkit.bench.run.GrowthCommand;
 import io.meshkit.bench.run.ReleaseCommand;
 import io.meshkit.bench.run.RunCommand;
-import io.meshkit.bench.run.TransportsCommand;
-import io.meshkit.bench.run.WatchCommand;
-import io.meshkit.bench.run.XdsCommand;
 import java.io.PrintWriter;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -26,11 +22,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             RunCommand.class,
             GrowthCommand.class,
-            TransportsCommand.class,
-            WatchCommand.class,
-            XdsCommand.class,
             ReleaseCommand.class,
-            ConsulCommand.class,
             DetectionCommand.class,
             EverydayCommand.class,
             MicroCommand.class

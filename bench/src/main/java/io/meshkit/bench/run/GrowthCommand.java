@@ -170,7 +170,7 @@ public final class GrowthCommand implements Callable<Integer> {
         TargetNode watchedNode = options.resolveNode(runningQuorum, node);
         // Measures one round, with no stalled watchers and one change per transaction.
         return (count, datasets) -> new WatchFanOut(client, SETTINGS, datasets, watchedNode)
-                .run(count, 0, new WatchFanOut.WriteLoad(plan.rate(), 1), 1, plan.warmup(), plan.duration());
+                .run(count, plan.rate(), plan.warmup(), plan.duration());
     }
 
     private GrowthPlan buildPlan(OptionValues options) {

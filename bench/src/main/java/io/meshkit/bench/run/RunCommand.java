@@ -61,6 +61,7 @@ import picocli.CommandLine.Option;
                     + " options --via, --rtt, --sync and --loss need --systems."
         })
 public final class RunCommand implements Callable<Integer> {
+    private static final String NAMESPACE = "bench";
     private static final String RESULTS_FILE = "bench.json";
     private static final String REPORT_FILE = "report.html";
     private static final int OUTSTANDING_MAX = 100_000;
@@ -79,8 +80,18 @@ public final class RunCommand implements Callable<Integer> {
     @Mixin
     final MeasurementOptions measurement = new MeasurementOptions("10s", "3s", 1024);
 
-    @Mixin
-    final RoundOptions roundOptions = new RoundOptions(10_000);
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description =
+                    "Number of rounds. Each measures everything once; medians are reported. Default: ${DEFAULT-VALUE}.")
+    int rounds = 3;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            description = "Shards of namespace " + NAMESPACE + " to write and read. Default: ${DEFAULT-VALUE}.")
+    int keys = 10_000;
 
     @Mixin
     final QuorumOption quorum = new QuorumOption();
@@ -244,7 +255,7 @@ public final class RunCommand implements Callable<Integer> {
         OptionValues options = measurement.values();
         BenchmarkPlan plan = buildPlan(options);
         ValueKind valueKind = options.parse("--values", values, text -> Labeled.parse(ValueKind.values(), text));
-        Dataset dataset = Dataset.of(RoundOptions.NAMESPACE, plan.keys(), plan.valueBytes(), valueKind);
+        Dataset dataset = Dataset.of(NAMESPACE, plan.keys(), plan.valueBytes(), valueKind);
         Conditions conditions = conditionOptions.parse(options);
         if (systems.isEmpty() && (!conditions.isNone() || options.wasSpecified("--via"))) {
             throw options.usageError("--via, --rtt, --sync and --loss cannot be applied to a running quorum. Add"
@@ -342,10 +353,10 @@ public final class RunCommand implements Callable<Integer> {
         }
         outstanding.forEach(callsInFlight -> options.requireRange("--outstanding", callsInFlight, OUTSTANDING_MAX));
         arrivals.forEach(rate -> options.requireRange("--arrivals", rate, ARRIVALS_MAX));
-        options.requireRange("--rounds", roundOptions.rounds, 1_000);
+        options.requireRange("--rounds", rounds, 1_000);
         options.requireRange("--warmup-rounds", 0, warmupRounds, 1_000);
         options.requireRange("--value-bytes", measurement.valueBytes, Dataset.VALUE_BYTES_MAX);
-        options.requireRange("--keys", roundOptions.keys, KEYS_MAX);
+        options.requireRange("--keys", keys, KEYS_MAX);
         options.requireRange("--watchers", watchers, WATCHERS_MAX);
         return new BenchmarkPlan(
                 selection,
@@ -355,8 +366,8 @@ public final class RunCommand implements Callable<Integer> {
                 options.duration("--duration", measurement.duration),
                 warmupRounds,
                 warmupTimeMax(options),
-                roundOptions.rounds,
-                roundOptions.keys,
+                rounds,
+                keys,
                 measurement.valueBytes,
                 watchers);
     }

@@ -1,6 +1,5 @@
 package io.meshkit.bench.run.everyday;
 
-import io.meshkit.bench.run.xds.NewStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lightweight gRPC watcher of one namespace's shards, for the watch benchmark. It requests one message at a time and
- * records the revisions that it receives. A stalling watcher simulates a slow consumer: it stops reading after the
- * {@code synced} event, which says that the watch has caught up, until it is resumed. Thread-safe.
+ * records the revisions that it receives. Thread-safe.
  */
 final class BenchmarkWatcher {
     private static final MethodDescriptor<WatchShardsRequest, WatchMessageSummary> METHOD =
@@ -25,55 +24,34 @@ final class BenchmarkWatcher {
                             WatchMessageSummary.marshaller())
                     .build();
 
-    private final Channel channel;
+    private final ClientCall<WatchShardsRequest, WatchMessageSummary> call;
     private final String namespace;
-    private final boolean simulatesSlowConsumer;
     private final Consumer<WatchMessageSummary> onChange;
     private final RevisionSequence receivedRevisions = new RevisionSequence();
     private volatile boolean synced;
     private volatile @Nullable Status closeStatus;
-    private volatile String resumeToken = "";
-    private volatile @Nullable ClientCall<WatchShardsRequest, WatchMessageSummary> call;
 
     /**
      * Creates a watcher that has not started yet.
      *
      * @param onChange called for each change; must not block
      */
-    BenchmarkWatcher(
-            Channel channel, String namespace, boolean simulatesSlowConsumer, Consumer<WatchMessageSummary> onChange) {
-        this.channel = channel;
+    BenchmarkWatcher(Channel channel, String namespace, Consumer<WatchMessageSummary> onChange) {
+        this.call = channel.newCall(METHOD, CallOptions.DEFAULT);
         this.namespace = namespace;
-        this.simulatesSlowConsumer = simulatesSlowConsumer;
         this.onChange = onChange;
     }
 
     /** Starts watching at the current revision. */
     void start() {
-        start(WatchOptions.newBuilder().setStart(WatchStart.WATCH_START_NOW).build(), simulatesSlowConsumer);
-    }
-
-    /** Cancels the stream, discarding its buffered messages, and resumes after the last message that was read. */
-    void resume() {
-        ClientCall<WatchShardsRequest, WatchMessageSummary> oldCall = call;
-        // Start the new stream first, so that the listener ignores the closing of the old one. It does not stall.
-        start(WatchOptions.newBuilder().setResumeToken(resumeToken).build(), false);
-        if (oldCall != null) {
-            oldCall.cancel("the stalled watcher starts over", null);
-        }
-    }
-
-    private void start(WatchOptions options, boolean stallsAfterSync) {
-        ClientCall<WatchShardsRequest, WatchMessageSummary> newCall = channel.newCall(METHOD, CallOptions.DEFAULT);
-        call = newCall;
-        newCall.start(new Listener(newCall, stallsAfterSync), new Metadata());
-        newCall.sendMessage(WatchShardsRequest.newBuilder()
+        call.start(new Listener(), new Metadata());
+        call.sendMessage(WatchShardsRequest.newBuilder()
                 .setNamespace(namespace)
-                .setWatch(options)
+                .setWatch(WatchOptions.newBuilder().setStart(WatchStart.WATCH_START_NOW))
                 .build());
-        newCall.halfClose();
+        call.halfClose();
         // Flow control: the listener requests each further message.
-        newCall.request(1);
+        call.request(1);
     }
 
     String namespace() {
@@ -88,49 +66,30 @@ final class BenchmarkWatcher {
         return synced;
     }
 
-    /** Returns the status with which the current stream closed, or null if it is open. */
+    /** Returns the status with which the stream closed, or null if it is open. */
     @Nullable
     Status closeStatus() {
         return closeStatus;
     }
 
     void close() {
-        ClientCall<WatchShardsRequest, WatchMessageSummary> currentCall = call;
-        if (currentCall != null) {
-            currentCall.cancel("measured", null);
-        }
+        call.cancel("measured", null);
     }
 
     private final class Listener extends ClientCall.Listener<WatchMessageSummary> {
-        private final ClientCall<WatchShardsRequest, WatchMessageSummary> listenedCall;
-        private final boolean stallsAfterSync;
-
-        Listener(ClientCall<WatchShardsRequest, WatchMessageSummary> listenedCall, boolean stallsAfterSync) {
-            this.listenedCall = listenedCall;
-            this.stallsAfterSync = stallsAfterSync;
-        }
-
         @Override
         public void onMessage(WatchMessageSummary message) {
-            if (call != listenedCall) {
-                return;
-            }
-            resumeToken = message.resumeToken();
             if (message.isChange()) {
                 receivedRevisions.add(message.revision());
                 onChange.accept(message);
             }
             synced |= message.isSynced();
-            if (!stallsAfterSync || !synced) {
-                listenedCall.request(1);
-            }
+            call.request(1);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            if (call == listenedCall) {
-                closeStatus = status;
-            }
+            closeStatus = status;
         }
     }
 }

@@ -21,9 +21,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates the write load of {@code bench watch}: a background thread updates shard records at a fixed rate, singly or
- * in transactions, with a limit on the calls in flight. Each mutation carries its send time in its {@code reason}
- * field, from which watchers compute the delivery latency.
+ * Generates the changes for the watchers: a background thread updates shard records at a fixed rate, with a limit on the
+ * calls in flight. Each mutation carries its send time in its {@code reason} field, from which watchers compute the
+ * delivery latency.
  */
 final class ChangeWriter implements AutoCloseable {
     private static final int IN_FLIGHT_MAX = 1_024;
@@ -32,7 +32,6 @@ final class ChangeWriter implements AutoCloseable {
     private final MeshKitClient client;
     private final CallSettings settings;
     private final List<Dataset> datasets;
-    private final int changesPerTransaction;
     private final long intervalNanos;
     private final Semaphore inFlightPermits = new Semaphore(IN_FLIGHT_MAX);
     private final AtomicLong acknowledgedCount = new AtomicLong();
@@ -52,19 +51,16 @@ final class ChangeWriter implements AutoCloseable {
      *
      * @param datasets the namespaces to change in turn, all with the same number of keys
      * @param perSecond the target number of changes per second
-     * @param changesPerTransaction at most the total number of keys; 1 means no transactions
      */
     ChangeWriter(
             MeshKitClient client,
             CallSettings settings,
             List<Dataset> datasets,
-            int perSecond,
-            int changesPerTransaction) {
+            int perSecond) {
         this.client = client;
         this.settings = settings;
         this.datasets = List.copyOf(datasets);
-        this.changesPerTransaction = changesPerTransaction;
-        this.intervalNanos = TimeUnit.SECONDS.toNanos(changesPerTransaction) / perSecond;
+        this.intervalNanos = TimeUnit.SECONDS.toNanos(1) / perSecond;
     }
 
     void start() {
@@ -75,7 +71,7 @@ final class ChangeWriter implements AutoCloseable {
         long nextSendNanos = System.nanoTime();
         // A "stamp" (this base plus the sequence number) makes each written value unique, even across runs.
         long stampBase = System.currentTimeMillis() << 20;
-        for (int sequence = 0; running; sequence += changesPerTransaction) {
+        for (int sequence = 0; running; sequence++) {
             long waitNanos = nextSendNanos - System.nanoTime();
             if (waitNanos > 0) {
                 LockSupport.parkNanos(waitNanos);
@@ -83,12 +79,12 @@ final class ChangeWriter implements AutoCloseable {
             inFlightPermits.acquireUninterruptibly();
             // After falling behind, catch up only a little, so that the rate stays an upper limit.
             nextSendNanos = Math.max(nextSendNanos + intervalNanos, System.nanoTime() - CATCH_UP_NANOS_MAX);
-            int firstSequence = sequence;
-            var unused = sendMutation(firstSequence, stampBase).whenComplete((revision, failure) -> {
+            int sentSequence = sequence;
+            var unused = sendMutation(sentSequence, stampBase).whenComplete((revision, failure) -> {
                 if (failure == null) {
-                    recordAcknowledgement(firstSequence, revision);
+                    recordAcknowledgement(sentSequence, revision);
                 } else {
-                    failedCount.addAndGet(changesPerTransaction);
+                    failedCount.incrementAndGet();
                     lastFailure = failure;
                 }
                 inFlightPermits.release();
@@ -96,43 +92,26 @@ final class ChangeWriter implements AutoCloseable {
         }
     }
 
-    /** Sends one upsert or transaction, and returns a future of its revision. */
-    private CompletableFuture<Long> sendMutation(int firstSequence, long stampBase) {
-        MutationOptions options = MutationOptions.newBuilder()
-                .setReason(Long.toString(System.nanoTime()))
-                .build();
-        if (changesPerTransaction == 1) {
-            return client.exchangeAsync(
-                            ShardServiceGrpc.getUpsertShardMethod(),
-                            upsert(firstSequence, stampBase).setOptions(options).build(),
-                            settings)
-                    .thenApply(reply -> reply.response().getResult().getRevision());
-        }
-        TransactRequest.Builder transaction = TransactRequest.newBuilder().setOptions(options);
-        for (int sequence = firstSequence; sequence < firstSequence + changesPerTransaction; sequence++) {
-            transaction.addOperationsBuilder().setUpsertShard(upsert(sequence, stampBase));
-        }
-        return client.exchangeAsync(TransactionServiceGrpc.getTransactMethod(), transaction.build(), settings)
-                .thenApply(reply -> reply.response().getResult().getRevision());
-    }
-
-    private UpsertShardRequest.Builder upsert(int sequence, long stampBase) {
+    /** Sends one upsert, and returns a future of its revision. */
+    private CompletableFuture<Long> sendMutation(int sequence, long stampBase) {
         Dataset dataset = dataset(sequence);
-        return UpsertShardRequest.newBuilder()
-                .setShard(dataset.shard(sequence / datasets.size() % dataset.keys(), stampBase + sequence));
+        UpsertShardRequest upsert = UpsertShardRequest.newBuilder()
+                .setOptions(MutationOptions.newBuilder().setReason(Long.toString(System.nanoTime())))
+                .setShard(dataset.shard(sequence / datasets.size() % dataset.keys(), stampBase + sequence))
+                .build();
+        return client.exchangeAsync(ShardServiceGrpc.getUpsertShardMethod(), upsert, settings)
+                .thenApply(reply -> reply.response().getResult().getRevision());
     }
 
     private Dataset dataset(int sequence) {
         return datasets.get(sequence % datasets.size());
     }
 
-    /** Records that the registry has acknowledged the mutation that began at this sequence number. */
-    private void recordAcknowledgement(int firstSequence, long revision) {
+    /** Records that the registry has acknowledged the mutation with this sequence number. */
+    private void recordAcknowledgement(int sequence, long revision) {
         acknowledgedNanos.set(ringIndex(revision), System.nanoTime());
-        for (int sequence = firstSequence; sequence < firstSequence + changesPerTransaction; sequence++) {
-            latestRevisionByNamespace.merge(dataset(sequence).namespace(), revision, Math::max);
-        }
-        acknowledgedCount.addAndGet(changesPerTransaction);
+        latestRevisionByNamespace.merge(dataset(sequence).namespace(), revision, Math::max);
+        acknowledgedCount.incrementAndGet();
     }
 
     /** Returns the time since the revision was acknowledged, or 0 if it has not been yet. */

@@ -27,8 +27,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Measures watch fan-out: it opens many watches on one node, changes shard records at a fixed rate, and records the
- * delivery latency. Optional stalled watchers, which stop reading, show whether slow consumers delay the others.
- * Afterwards, every watcher's revisions are verified against the journal, the registry's log of all committed changes.
+ * delivery latency. Afterwards, every watcher's revisions are verified against the journal.
  */
 public final class WatchFanOut {
     /** Well below the server's limit on streams per connection. */
@@ -36,14 +35,6 @@ public final class WatchFanOut {
 
     private static final long WAIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(300);
     private static final long LATENCY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
-
-    /**
-     * The write load during a measurement.
-     *
-     * @param perSecond the number of changes per second
-     * @param changesPerTransaction 1 means no transactions
-     */
-    public record WriteLoad(int perSecond, int changesPerTransaction) {}
 
     private final MeshKitClient client;
     private final CallSettings settings;
@@ -65,22 +56,20 @@ public final class WatchFanOut {
     /**
      * Runs one measurement.
      *
-     * @param stalled the number of additional watchers, on separate connections, that stop reading once their watch is
-     *     established
+     * @param perSecond the number of changes per second
      * @throws IllegalStateException if a watch is rejected or a step takes more than five minutes
      */
-    public WatchSample run(int watchers, int stalled, WriteLoad load, int round, Duration warmup, Duration window)
+    public WatchSample run(int watchers, int perSecond, Duration warmup, Duration window)
             throws InterruptedException {
         Histogram sendToDeliveryNanos = new ConcurrentHistogram(LATENCY_NANOS_MAX, 3);
         Histogram ackToDeliveryNanos = new ConcurrentHistogram(LATENCY_NANOS_MAX, 3);
         AtomicBoolean isMeasuring = new AtomicBoolean();
         List<ManagedChannel> channels = new ArrayList<>();
-        List<BenchmarkWatcher> readingWatches = new ArrayList<>();
-        List<BenchmarkWatcher> stalledWatches = new ArrayList<>();
+        List<BenchmarkWatcher> watches = new ArrayList<>();
         long rssBefore = node.localProcess().totalRssBytes();
-        ChangeWriter writer = newWriter(load);
+        ChangeWriter writer = newWriter(perSecond);
         try {
-            openWatches(watchers, false, channels, readingWatches, message -> {
+            openWatches(watchers, channels, watches, message -> {
                 // sentNanos is the send time that the writer embedded in the change, or 0 for changes by others.
                 if (isMeasuring.get() && message.sentNanos() != 0) {
                     // A change that is delivered before its acknowledgement is recorded with the minimum value.
@@ -90,18 +79,15 @@ public final class WatchFanOut {
                             Math.clamp(System.nanoTime() - message.sentNanos(), 1, LATENCY_NANOS_MAX));
                 }
             });
-            openWatches(stalled, true, channels, stalledWatches, message -> {});
-            List<BenchmarkWatcher> allWatches = new ArrayList<>(readingWatches);
-            allWatches.addAll(stalledWatches);
             // A watch is synced once the server has sent it the complete initial state.
-            await(allWatches, "to be synced", BenchmarkWatcher::isSynced);
+            await(watches, "to be synced", BenchmarkWatcher::isSynced);
             long startRevision = currentRevision();
-            warmUp(load, warmup, readingWatches);
+            warmUp(perSecond, warmup, watches);
             try (writer) {
                 writer.start();
                 CpuMeter meter = new CpuMeter(node.localProcess());
                 long acknowledgedBefore = writer.acknowledged();
-                long deliveredBefore = deliveredCount(readingWatches);
+                long deliveredBefore = deliveredCount(watches);
                 isMeasuring.set(true);
                 long startNanos = System.nanoTime();
                 Thread.sleep(window.toMillis());
@@ -110,19 +96,18 @@ public final class WatchFanOut {
                 long rss = node.localProcess().totalRssBytes();
                 CpuMeter.CpuTime cpuTime = meter.read();
                 double changesPerSecond = (writer.acknowledged() - acknowledgedBefore) / seconds;
-                double deliveredPerSecond = (deliveredCount(readingWatches) - deliveredBefore) / seconds;
+                double deliveredPerSecond = (deliveredCount(watches) - deliveredBefore) / seconds;
                 writer.close();
                 // Throws the last write failure if no write has succeeded.
                 writer.requireAcknowledged();
                 // Reads the revision from the server, because a change without a response may also have been applied.
                 long endRevision = currentRevision();
                 Map<String, List<Long>> expectedRevisions = readJournalRevisions(startRevision + 1, endRevision);
-                awaitAllChanges(readingWatches, expectedRevisions);
-                double catchUpMs = timeCatchUpMs(stalledWatches, expectedRevisions);
-                long outOfOrderEvents = allWatches.stream()
+                awaitAllChanges(watches, expectedRevisions);
+                long outOfOrderEvents = watches.stream()
                         .mapToLong(w -> w.receivedRevisions().outOfOrderCount())
                         .sum();
-                long missingEvents = allWatches.stream()
+                long missingEvents = watches.stream()
                         .mapToLong(w -> Math.max(
                                 0,
                                 expectedRevisions
@@ -130,16 +115,14 @@ public final class WatchFanOut {
                                                 .size()
                                         - w.receivedRevisions().count()))
                         .sum();
-                int incorrectWatchers = (int) allWatches.stream()
+                int incorrectWatchers = (int) watches.stream()
                         .filter(w -> !w.receivedRevisions()
                                 .matchesExactly(expectedRevisions.getOrDefault(w.namespace(), List.of())))
                         .count();
                 return new WatchSample(
                         watchers,
-                        stalled,
-                        round,
                         changesPerSecond,
-                        deliveredCount(readingWatches),
+                        deliveredCount(watches),
                         deliveredPerSecond,
                         sendToDeliveryNanos.getValueAtPercentile(50) / 1e6,
                         sendToDeliveryNanos.getValueAtPercentile(99) / 1e6,
@@ -150,7 +133,6 @@ public final class WatchFanOut {
                         missingEvents,
                         outOfOrderEvents,
                         writer.failedCount(),
-                        catchUpMs,
                         rssBefore,
                         rss,
                         cpuTime.allNodesNanos() / 1e9 / seconds,
@@ -158,33 +140,31 @@ public final class WatchFanOut {
                         cpuTime.othersNanos() / 1e9 / seconds);
             }
         } finally {
-            readingWatches.forEach(BenchmarkWatcher::close);
-            stalledWatches.forEach(BenchmarkWatcher::close);
+            watches.forEach(BenchmarkWatcher::close);
             channels.forEach(ManagedChannel::shutdownNow);
         }
     }
 
     /** Writes for the warm-up time, then waits until the watchers have received that backlog. */
-    private void warmUp(WriteLoad load, Duration warmup, List<BenchmarkWatcher> readingWatches)
+    private void warmUp(int perSecond, Duration warmup, List<BenchmarkWatcher> watches)
             throws InterruptedException {
-        ChangeWriter writer = newWriter(load);
+        ChangeWriter writer = newWriter(perSecond);
         try (writer) {
             writer.start();
             Thread.sleep(warmup.toMillis());
         }
         await(
-                readingWatches,
+                watches,
                 "to receive the warm-up changes",
                 watch -> watch.receivedRevisions().lastRevision() >= writer.latestRevision(watch.namespace()));
     }
 
-    private ChangeWriter newWriter(WriteLoad load) {
-        return new ChangeWriter(client, settings, datasets, load.perSecond(), load.changesPerTransaction());
+    private ChangeWriter newWriter(int perSecond) {
+        return new ChangeWriter(client, settings, datasets, perSecond);
     }
 
     private void openWatches(
             int count,
-            boolean stopsReading,
             List<ManagedChannel> channels,
             List<BenchmarkWatcher> openedWatches,
             Consumer<WatchMessageSummary> onChange) {
@@ -196,7 +176,7 @@ public final class WatchFanOut {
                 channel = node.withBearerToken(newChannel);
             }
             BenchmarkWatcher watch = new BenchmarkWatcher(
-                    channel, datasets.get(i % datasets.size()).namespace(), stopsReading, onChange);
+                    channel, datasets.get(i % datasets.size()).namespace(), onChange);
             watch.start();
             openedWatches.add(watch);
         }
@@ -236,17 +216,6 @@ public final class WatchFanOut {
         } catch (IllegalStateException e) {
             System.err.println(e.getMessage());
         }
-    }
-
-    private static double timeCatchUpMs(List<BenchmarkWatcher> stalled, Map<String, List<Long>> expectedRevisions)
-            throws InterruptedException {
-        if (stalled.isEmpty()) {
-            return 0;
-        }
-        long startNanos = System.nanoTime();
-        stalled.forEach(BenchmarkWatcher::resume);
-        awaitAllChanges(stalled, expectedRevisions);
-        return (System.nanoTime() - startNanos) / 1e6;
     }
 
     /** Returns the revisions in the range that changed a shard, by namespace. */

@@ -15,7 +15,7 @@ import java.io.InputStream;
  * @param eventFieldNumber the field number of the event in {@code WatchResponse}
  * @param sentNanos the send time that the benchmark's writer put in the change's {@code reason}, or 0
  */
-record WatchMessageSummary(int eventFieldNumber, long revision, long sentNanos, String resumeToken) {
+record WatchMessageSummary(int eventFieldNumber, long revision, long sentNanos) {
 
     boolean isChange() {
         return eventFieldNumber == WatchResponse.CHANGE_FIELD_NUMBER;
@@ -49,11 +49,10 @@ record WatchMessageSummary(int eventFieldNumber, long revision, long sentNanos, 
         int eventFieldNumber = 0;
         long revision = 0;
         long sendTimeNanos = 0;
-        String token = "";
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             int field = WireFormat.getTagFieldNumber(tag);
             if (field == WatchResponse.RESUME_TOKEN_FIELD_NUMBER) {
-                token = in.readString();
+                in.skipField(tag);
             } else if (field == WatchResponse.REVISION_FIELD_NUMBER) {
                 revision = in.readInt64();
             } else {
@@ -67,7 +66,7 @@ record WatchMessageSummary(int eventFieldNumber, long revision, long sentNanos, 
                 }
             }
         }
-        return new WatchMessageSummary(eventFieldNumber, revision, sendTimeNanos, token);
+        return new WatchMessageSummary(eventFieldNumber, revision, sendTimeNanos);
     }
 
     private static long readSendTime(CodedInputStream in) throws IOException {

@@ -2,19 +2,17 @@ package io.meshkit.bench.run.watch;
 
 /**
  * One measurement of watch delivery on one node while shard records change. The component names are the JSON keys in
- * {@code watch.json} and {@code growth.json}.
+ * {@code growth.json}.
  *
- * @param watchers the number of watchers that read their events
- * @param stalled the number of additional watchers that deliberately stop reading
+ * @param watchers the number of watchers
  * @param changesPerSecond the rate of acknowledged changes in the measurement window
- * @param delivered the events delivered to the reading watchers during the whole run
+ * @param delivered the events delivered to the watchers during the whole run
  * @param p50Ms the median time from sending a change until a watcher receives it
  * @param lagP50Ms the median time from a change's acknowledgement until a watcher receives it
  * @param wrong the number of watchers with lost, duplicated or reordered events
  * @param missing the number of events that were not received
  * @param disorders the number of events that were duplicated or out of order
  * @param failedChanges the number of changes that were not acknowledged
- * @param catchUpMs the time that the stalled watchers took to catch up after resuming; 0 if there were none
  * @param rssBeforeBytes the node's memory before the watches were opened; 0 if it is on another machine
  * @param rssBytes the node's memory at the end of the window
  * @param nodeCores the cores used by the node
@@ -23,8 +21,6 @@ package io.meshkit.bench.run.watch;
  */
 public record WatchSample(
         int watchers,
-        int stalled,
-        int round,
         double changesPerSecond,
         long delivered,
         double deliveredPerSecond,
@@ -37,7 +33,6 @@ public record WatchSample(
         long missing,
         long disorders,
         long failedChanges,
-        double catchUpMs,
         long rssBeforeBytes,
         long rssBytes,
         double nodeCores,

@@ -1,6 +1,6 @@
 /**
- * Implements {@code bench watch}, which measures watches and paginated lists while shard records change. All events and
- * pages are verified against the journal, the registry's history of changes.
+ * Measures the delivery of watch events for {@code bench growth}. All events are verified against the journal, the
+ * registry's history of changes.
  */
 @NullMarked
 package io.meshkit.bench.run.watch;

@@ -177,8 +177,6 @@ class GrowthReportTest {
                 CALM,
                 new WatchSample(
                         watchers,
-                        0,
-                        1,
                         200,
                         16_000,
                         2_000,
@@ -187,7 +185,6 @@ class GrowthReportTest {
                         p99Ms * 2,
                         0.5,
                         1,
-                        0,
                         0,
                         0,
                         0,

@@ -161,7 +161,7 @@ class ShardGrowthBenchmarkTest {
     }
 
     private static WatchSample sample(int watchers) {
-        return new WatchSample(watchers, 0, 1, 200, 1, 2_000, 1, 2, 3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+        return new WatchSample(watchers, 200, 1, 2_000, 1, 2, 3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
     }
 
     @Test

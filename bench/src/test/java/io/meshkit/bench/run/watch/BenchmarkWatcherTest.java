@@ -41,7 +41,7 @@ class BenchmarkWatcherTest {
         WatchMessageSummary message = read(change("123456789"));
 
         assertThat(message.isChange()).isTrue();
-        assertThat(message).isEqualTo(new WatchMessageSummary(6, 42, 123_456_789, "AkNh"));
+        assertThat(message).isEqualTo(new WatchMessageSummary(6, 42, 123_456_789));
     }
 
     @Test
@@ -88,30 +88,5 @@ class BenchmarkWatcherTest {
                 .isFalse();
         assertThat(reported().matchesExactly(journal)).isFalse();
         assertThat(reported(3, 7, 4, 4).outOfOrderCount()).isEqualTo(2);
-    }
-
-    @Test
-    void table_hasMediansAndAddsUpWhatIsWrong() {
-        List<WatchSample> samples = List.of(sample(1, 5, 10, 0), sample(2, 5, 30, 1), sample(3, 5, 20, 2));
-
-        assertThat(WatchTable.formatWatches(samples).lines().skip(1).findFirst().orElseThrow())
-                .contains("    20.0 ")
-                .contains("      3  ");
-    }
-
-    @Test
-    void table_saysWhatStalledOnesChange_roundByRound() {
-        List<WatchSample> samples = List.of(
-                sample(1, 0, 10, 0), sample(1, 5, 20, 0), sample(2, 5, 9, 0), sample(2, 0, 10, 0), sample(3, 0, 40, 0));
-
-        assertThat(WatchTable.formatWatches(samples))
-                .contains("100 watchers' p99 with 5 stalled beside them: x1.450 of that without, by medians;"
-                        + " by rounds x0.90 to x2.00");
-        assertThat(WatchTable.formatWatches(samples.subList(0, 1))).doesNotContain("beside them");
-    }
-
-    private static WatchSample sample(int round, int stalled, double p99Ms, int wrong) {
-        return new WatchSample(
-                100, stalled, round, 900, 9_000, 90_000, 1, p99Ms, 40, 0, 2, wrong, 0, 0, 0, 12, 0, 0, 1, 0.5, 0.2);
     }
 }

@@ -1,5 +1,11 @@
-package io.meshkit.bench.run.xds;
+package io.meshkit.bench.run.everyday;
 
+import io.grpc.ClientCall;
+import io.grpc.CallOptions;
+import io.grpc.Metadata;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
+import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import com.google.protobuf.Any;
 import io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
 import io.envoyproxy.envoy.config.endpoint.v3.LocalityLbEndpoints;
@@ -18,14 +24,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.ToIntFunction;
 
 /** Opens an xDS stream on a new connection, as a starting Envoy does, and waits for its first resources. */
-public final class NewStream {
+final class NewStream {
     private static final String CLUSTER_TYPE_URL = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
+    private static final String ENDPOINT_TYPE_URL =
+            "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
     private static final long TIMEOUT_SECONDS = 120;
 
     private NewStream() {}
 
     /** Connects once without a request, so that loading this process's gRPC classes is not part of a measurement. */
-    public static void warmUp(TargetNode node) throws IOException, InterruptedException {
+    static void warmUp(TargetNode node) throws IOException, InterruptedException {
         ManagedChannel channel = node.connect();
         try {
             if (!Poller.await(TIMEOUT_SECONDS * 1_000, 20, () -> channel.getState(true) == ConnectivityState.READY)) {
@@ -37,16 +45,16 @@ public final class NewStream {
     }
 
     /** Waits for a response with at least {@code countMin} clusters, and returns their number. */
-    public static int awaitClusters(TargetNode node, int countMin) throws IOException, InterruptedException {
+    static int awaitClusters(TargetNode node, int countMin) throws IOException, InterruptedException {
         return await(node, CLUSTER_TYPE_URL, List.of(), countMin, resource -> 1);
     }
 
     /** Waits until the cluster has at least {@code countMin} endpoints, and returns their number. */
-    public static int awaitEndpoints(TargetNode node, String cluster, int countMin)
+    static int awaitEndpoints(TargetNode node, String cluster, int countMin)
             throws IOException, InterruptedException {
         return await(
                 node,
-                EndpointStream.ENDPOINT_TYPE_URL,
+                ENDPOINT_TYPE_URL,
                 List.of(cluster),
                 countMin,
                 resource ->
@@ -64,21 +72,34 @@ public final class NewStream {
             throws IOException, InterruptedException {
         CompletableFuture<Integer> result = new CompletableFuture<>();
         ManagedChannel channel = node.connect();
+        DiscoveryRequest subscription = DiscoveryRequest.newBuilder()
+                .setTypeUrl(typeUrl)
+                .addAllResourceNames(names)
+                .build();
         try {
-            EndpointStream.open(node.withBearerToken(channel), typeUrl, false, names, new EndpointStream.Receiver() {
+            ClientCall<DiscoveryRequest, DiscoveryResponse> call = node.withBearerToken(channel)
+                    .newCall(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(), CallOptions.DEFAULT.withExecutor(Runnable::run));
+            call.start(new ClientCall.Listener<>() {
                 @Override
-                public void onResponse(int bytes, List<Any> resources) {
-                    int count = resources.stream().mapToInt(counter).sum();
+                public void onMessage(DiscoveryResponse response) {
+                    int count = response.getResourcesList().stream().mapToInt(counter).sum();
                     if (count >= countMin) {
                         result.complete(count);
                     }
+                    // The node sends an update only after this acknowledgement.
+                    call.sendMessage(subscription.toBuilder()
+                            .setVersionInfo(response.getVersionInfo())
+                            .setResponseNonce(response.getNonce())
+                            .build());
                 }
 
                 @Override
-                public void onClosed(Status status) {
+                public void onClose(Status status, Metadata trailers) {
                     result.completeExceptionally(status.asException());
                 }
-            });
+            }, new Metadata());
+            call.sendMessage(subscription);
+            call.request(Integer.MAX_VALUE);
             return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new IOException("the xDS stream ended: " + e.getCause(), e);
