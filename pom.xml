@@ -46,17 +46,17 @@
     <module>jepsen/process</module>
     <module>server/probes</module>
     <module>server/dns</module>
+    <module>server/report</module>
     <module>server</module>
     <module>client-sdk/testkit</module>
     <module>cli/io</module>
     <module>cli/agent</module>
-    <module>cli/report</module>
     <module>jepsen</module>
     <module>bench</module>
     <!-- It assembles the distribution. -->
     <module>cli</module>
     <!-- Last: it adds the test tools to the distribution, and checks the dependencies between all modules. -->
-    <module>cli/tools</module>
+    <module>jepsen/tools</module>
   </modules>
 
   <properties>

@@ -11,7 +11,7 @@ changed_since() {
 }
 
 product_is_stale() {
-    [ ! -f "$stamp" ] || changed_since "$stamp" | grep -qEv '^\./(jepsen|bench|cli/tools)/'
+    [ ! -f "$stamp" ] || changed_since "$stamp" | grep -qEv '^\./(jepsen|bench)/'
 }
 
 tools_are_stale() {
@@ -35,7 +35,7 @@ needs_tools() {
 # True if the command with these arguments needs a build. Sets build_options to Maven's options for it.
 is_stale() {
     build_options='-pl cli'
-    ! needs_tools "$@" || build_options='-pl cli/tools'
+    ! needs_tools "$@" || build_options='-pl jepsen/tools'
     product_is_stale && return 0
     # The product's jars stay in place, because a training or another command may be opening them.
     build_options="$build_options -Ddist.skip"

@@ -74,7 +74,7 @@ def needs_distribution(plan):
 
 
 def maven_command(plan):
-    modules = plan.modules | {java.module for java in [*plan.classes, *plan.tests]} | ({"cli/tools"} if needs_distribution(plan) else set())
+    modules = plan.modules | {java.module for java in [*plan.classes, *plan.tests]} | ({"jepsen/tools"} if needs_distribution(plan) else set())
     if not modules:
         return None
     units = [test.name for test in sorted(plan.tests) if test.is_unit_test]
@@ -120,7 +120,7 @@ def run(plan):
     if maven:
         if not plan.needs_full_build and not is_built():
             print("\n=== a first build of the checkout, without tests", flush=True)
-            if subprocess.call(["mvn", "-B", "-ntp", "-q", "-Dquick", "-DskipTests", "-pl", "cli/tools", "-am", "package"]):
+            if subprocess.call(["mvn", "-B", "-ntp", "-q", "-Dquick", "-DskipTests", "-pl", "jepsen/tools", "-am", "package"]):
                 return "FAILED: the build"
         print("\n=== Maven", flush=True)
         began = str(int(time.time()))

@@ -51,7 +51,7 @@ class SelectionTest(unittest.TestCase):
     def test_other_modules_get_all_dependants_and_nothing_that_they_depend_on(self):
         plan = choose(PROJECT, [path_of("Proposer")])
         modules = {test.module for test in plan.tests}
-        self.assertLessEqual({"raft-state-machine", "server", "jepsen", "cli", "cli/tools"}, modules)
+        self.assertLessEqual({"raft-state-machine", "server", "jepsen", "cli", "jepsen/tools"}, modules)
         self.assertFalse({"storage", "transport", "client-sdk"} & modules)
         self.assertIn("upgrade", plan.checks)
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Assembles the distribution, cli/target/dist. cli/pom.xml runs the target dist, and cli/tools/pom.xml the target tools. -->
+<!-- Assembles the distribution, cli/target/dist. cli/pom.xml runs the target dist, and jepsen/tools/pom.xml the target tools. -->
 <project default="dist" xmlns:unless="ant:unless">
   <property name="dist" location="${project.build.directory}/dist"/>
   <property name="repacked" location="${project.build.directory}/repacked"/>

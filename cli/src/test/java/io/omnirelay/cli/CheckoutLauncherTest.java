@@ -28,7 +28,7 @@ class CheckoutLauncherTest {
             cp omnirelay cli/target/dist/bin
             touch cli/target/dist/lib/meshkit-server.jar cli/target/dist/lib/omnirelay-cli.jar cli/target/dist/.built
             echo "$*" >>builds
-            case $* in *cli/tools*) mkdir -p cli/target/dist/tools && touch cli/target/dist/tools/.built ;; esac
+            case $* in *jepsen/tools*) mkdir -p cli/target/dist/tools && touch cli/target/dist/tools/.built ;; esac
             """;
 
     private Path checkout;
@@ -100,11 +100,11 @@ class CheckoutLauncherTest {
         assertThat(Files.readAllLines(checkout.resolve("builds")))
                 .satisfiesExactly(
                         product -> assertThat(product).contains("-pl cli -am"),
-                        tools -> assertThat(tools).contains("-pl cli/tools -Ddist.skip -am"));
+                        tools -> assertThat(tools).contains("-pl jepsen/tools -Ddist.skip -am"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"jepsen/process/pom.xml", "bench/src/main/A.java", "cli/tools/src/main/A.java"})
+    @ValueSource(strings = {"jepsen/process/pom.xml", "bench/src/main/A.java", "jepsen/tools/src/main/A.java"})
     void changedSourceOfATool_isBuiltOnlyForATool(String source) throws Exception {
         Path file = write(source, "");
         launch("bench");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a quorum of real processes under load and faults. It needs network namespaces and a packet filter. */
 class JepsenIT {
-    private static final Omnirelay OMNIRELAY = Omnirelay.launcherIn(Path.of("../target/dist"));
+    private static final Omnirelay OMNIRELAY = Omnirelay.launcherIn(Path.of("../../cli/target/dist"));
 
     @TempDir
     Path directory;

@@ -54,8 +54,8 @@
             </goals>
             <configuration>
               <target>
-                <ant antfile="${project.basedir}/../src/main/dist/assemble.xml" target="tools" inheritRefs="true">
-                  <property name="dist" location="${project.basedir}/../target/dist"/>
+                <ant antfile="${project.basedir}/../../cli/src/main/dist/assemble.xml" target="tools" inheritRefs="true">
+                  <property name="dist" location="${project.basedir}/../../cli/target/dist"/>
                 </ant>
               </target>
             </configuration>

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("core")
 @Timeout(120)
 class ToolsIT {
-    private static final Path DISTRIBUTION = Path.of("../target/dist").toAbsolutePath();
+    private static final Path DISTRIBUTION = Path.of("../../cli/target/dist").toAbsolutePath();
 
     @ParameterizedTest
     @ValueSource(strings = {"bench", "chaos"})

@@ -23,7 +23,7 @@ class LiveScenarioIT {
     @Test
     void scenario_isJudgedByJepsensChecker_andLeavesNothing(@TempDir Path directory) throws Exception {
         Omnirelay omnirelay =
-                Omnirelay.launcherIn(Path.of("../target/dist")).withStateDirectory(directory.resolve("state"));
+                Omnirelay.launcherIn(Path.of("../../cli/target/dist")).withStateDirectory(directory.resolve("state"));
         Path file = Files.writeString(directory.resolve("scenarios.yaml"), """
                 scenarios:
                 - id: a
