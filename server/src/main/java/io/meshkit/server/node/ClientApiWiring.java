@@ -5,7 +5,7 @@ import io.meshkit.server.api.AccessPreprocessors;
 import io.meshkit.server.api.AccessRpcHandlers;
 import io.meshkit.server.leader.leases.Lessor;
 import io.meshkit.server.leader.rebalance.PlanPreprocessor;
-import io.meshkit.server.leader.reports.ReportHandlers;
+import io.meshkit.server.leader.config.ReportHandlers;
 import io.meshkit.server.leader.upkeep.FailoverController;
 import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.observe.experiments.ExpiredCertificate;

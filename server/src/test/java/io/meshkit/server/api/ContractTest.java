@@ -19,7 +19,7 @@ import io.meshkit.server.api.watch.WatchRpcHandlers;
 import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.leader.leases.LeaseRpcHandlers;
 import io.meshkit.server.leader.replication.ReplicationRpcHandlers;
-import io.meshkit.server.leader.reports.ReportHandlers;
+import io.meshkit.server.leader.config.ReportHandlers;
 import io.meshkit.server.node.reload.ReloadRpcHandlers;
 import io.meshkit.server.observe.capacity.CapacityRpcHandlers;
 import io.meshkit.server.observe.probes.ProbeRpcHandlers;

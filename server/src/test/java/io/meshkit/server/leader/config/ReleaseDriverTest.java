@@ -1,10 +1,10 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.Times;
-import io.meshkit.server.leader.reports.SimulatedInstance.Harm;
+import io.meshkit.server.leader.config.SimulatedInstance.Harm;
 import io.meshkit.v1.ConfigReleaseInstance;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigReleaseState;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader's decisions in single situations. {@link ReleaseProperties} combines them. */
-class ReleasesTest {
+class ReleaseDriverTest {
     private static final long WAIT_MS = 120_000;
 
     private final SimulatedFleet fleet = new SimulatedFleet(FeatureLevel.NEWEST, true);

@@ -1,7 +1,7 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import io.meshkit.api.ConfigReleases;
-import io.meshkit.server.leader.reports.ReportStore.StoredReport;
+import io.meshkit.server.leader.config.ReportStore.StoredReport;
 import io.meshkit.v1.ConfigInstanceState;
 import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigVersionId;

@@ -1,4 +1,4 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
@@ -13,7 +13,7 @@ import io.meshkit.internal.v1.ReadReportsResponse.Row;
 import io.meshkit.internal.v1.StoreReportsRequest;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.leader.releases.Moment;
-import io.meshkit.server.leader.reports.ReportStore.StoredReport;
+import io.meshkit.server.leader.config.ReportStore.StoredReport;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigInstance;
 import io.meshkit.v1.ConfigInstanceState;
@@ -48,7 +48,7 @@ public final class LeaderReports {
             ConfigInstanceState.CONFIG_INSTANCE_STATE_CANDIDATE,
             ConfigInstanceState.CONFIG_INSTANCE_STATE_APPLIED);
 
-    private record LeaderTerm(long number, long startMs, ReportStore store, Releases releases) {}
+    private record LeaderTerm(long number, long startMs, ReportStore store, ReleaseDriver releases) {}
 
     private final Replica replica;
     private final InstantSource clock;
@@ -131,7 +131,7 @@ public final class LeaderReports {
             summary.addWarnings("Instances may be missing, because the leader has reached its memory"
                     + " limit for tracking which config versions they have applied.");
         }
-        List<String> otherRegions = replica.read(Releases::otherRegions);
+        List<String> otherRegions = replica.read(ReleaseDriver::otherRegions);
         if (!otherRegions.isEmpty()) {
             summary.addWarnings("Instances may be missing, because each reports only to the region whose endpoints it"
                     + " was given. Also check the other regions: " + String.join(", ", otherRegions) + ".");
@@ -145,7 +145,7 @@ public final class LeaderReports {
      * @throws RegistryException NO_LEADER if this node is not the leader
      */
     public ListReleaseReportsResponse readRelease(ListReleaseReportsRequest request) {
-        Releases releases = requireLeader().releases();
+        ReleaseDriver releases = requireLeader().releases();
         return replica.read(view -> releases.ownReports(view, request));
     }
 
@@ -204,7 +204,7 @@ public final class LeaderReports {
                         number,
                         clock.millis(),
                         store,
-                        new Releases(store, () -> new Moment(monotonicMs(), clock.millis())));
+                        new ReleaseDriver(store, () -> new Moment(monotonicMs(), clock.millis())));
             }
             return term;
         }

@@ -1,4 +1,4 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import io.meshkit.server.leader.releases.Observations;
 import io.meshkit.v1.ListReleaseReportsRequest;

@@ -1,4 +1,4 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.validation.Times;

@@ -1,4 +1,4 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import static io.meshkit.domain.replication.ReplicationKind.REPLICATION;
 
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  * Drives the running releases during one term of the leader. Everything that must survive a change of leader is in the
  * documents' records; a new leader only starts each wait again. One thread calls {@link #nextStep}.
  */
-final class Releases {
+final class ReleaseDriver {
     private record Running(ReleaseRun run, RemoteReports remote) {}
 
     private final ReportStore reports;
@@ -45,7 +45,7 @@ final class Releases {
     private final long completeAtMs;
 
     /** @param clock its monotonic time is that of the reports */
-    Releases(ReportStore reports, Supplier<Moment> clock) {
+    ReleaseDriver(ReportStore reports, Supplier<Moment> clock) {
         this.reports = reports;
         this.clock = clock;
         this.completeAtMs = clock.get().monotonicMs() + ReportStore.INTERVAL_MS;

@@ -1,4 +1,4 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import static io.meshkit.domain.config.ConfigKind.CONFIG;
 import static io.meshkit.domain.config.ConfigPurgeKind.CONFIG_PURGE;

@@ -1,4 +1,4 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,7 +57,7 @@ final class SimulatedFleet {
     static final String FOLLOWER = "us";
     static final long TICK_MS = 2_000;
 
-    private record Leader(ReportStore reports, Releases releases) {}
+    private record Leader(ReportStore reports, ReleaseDriver releases) {}
 
     final List<SimulatedInstance> instances = new ArrayList<>();
     long nowMs;
@@ -116,7 +116,7 @@ final class SimulatedFleet {
     /** Replaces the region's leader by one that has no reports. */
     void elect(String region) {
         ReportStore reports = new ReportStore(64 << 20, () -> nowMs);
-        leaders.put(region, new Leader(reports, new Releases(reports, () -> new Moment(nowMs, nowMs))));
+        leaders.put(region, new Leader(reports, new ReleaseDriver(reports, () -> new Moment(nowMs, nowMs))));
     }
 
     SimulatedInstance add(String region) {

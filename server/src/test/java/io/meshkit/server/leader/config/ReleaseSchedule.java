@@ -1,11 +1,11 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.validation.Times;
-import io.meshkit.server.leader.reports.SimulatedInstance.Harm;
+import io.meshkit.server.leader.config.SimulatedInstance.Harm;
 import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReleasePlan;
 import io.meshkit.v1.ConfigReleaseState;

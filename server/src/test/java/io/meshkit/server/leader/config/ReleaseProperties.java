@@ -1,8 +1,8 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.server.leader.reports.ReleaseSchedule.Verdict;
+import io.meshkit.server.leader.config.ReleaseSchedule.Verdict;
 import io.meshkit.testing.Samples;
 import java.util.ArrayList;
 import java.util.EnumMap;

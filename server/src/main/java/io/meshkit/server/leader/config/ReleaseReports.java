@@ -1,11 +1,11 @@
-package io.meshkit.server.leader.reports;
+package io.meshkit.server.leader.config;
 
 import com.google.protobuf.Timestamp;
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.api.PeerFitness;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.validation.Times;
-import io.meshkit.server.leader.reports.ReportStore.StoredReport;
+import io.meshkit.server.leader.config.ReportStore.StoredReport;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigVersionId;
