@@ -54,6 +54,7 @@ public final class ConsoleFiles {
             "editor.js",
             "format.js",
             "health.js",
+            "http.js",
             "icon.svg",
             "live.js",
             "load.js",

@@ -3,7 +3,7 @@
 import {html, render} from './lit-html.js';
 import {afterDrawing, dialog, refreshDialog} from './action.js';
 import {Answer} from './answer.js';
-import {forgetRights, get, hasToken, isToken} from './api.js';
+import {forgetRights, get} from './api.js';
 import {forgetStoredDrafts, hasUnsavedText, restoreDrafts, storeDrafts, tellOtherTabs} from './drafts.js';
 import {count, who} from './format.js';
 import {followHealth, health, healthBanner, healthLabel, isDown, stopHealth} from './health.js';
@@ -16,7 +16,7 @@ import {canAll, hasView, useRights} from './rights.js';
 import {isPast} from './rows.js';
 import {canSearch, openSearch, searchDialog} from './search.js';
 import {drawBy, place, redraw, state} from './shell.js';
-import {finishSignIn, hasMissedLogout, logOut, offersSignIn, signInWith, signOut, startSignIn} from './signin.js';
+import {finishSignIn, hasMissedLogout, hasToken, isToken, logOut, offersSignIn, signInWith, signOut, startSignIn} from './signin.js';
 import {useClusters} from './signs.js';
 
 const POLL_MS = 3000;

@@ -1,6 +1,7 @@
 // Records as they are now, kept up by watches.
 
-import {connectionLost, Problem, query, request} from './api.js';
+import {query, request} from './api.js';
+import {connectionLost, Problem} from './http.js';
 import {WATCH_OF_ALL_KINDS, watchOf} from './rights.js';
 import {readEvents} from './stream.js';
 

@@ -1,7 +1,8 @@
 // Signing in through OpenID Connect. The node speaks to the provider, and this tab keeps the state between the steps.
 
-import {call, get, hasToken, useToken} from './api.js';
+import {jsonOf, send} from './http.js';
 
+const TOKEN = 'meshkit.token';
 const FLOW = 'meshkit.flow';
 const SESSION = 'meshkit.session';
 const TAB = 'meshkit.tab';
@@ -25,6 +26,21 @@ const stored = key => JSON.parse(sessionStorage.getItem(key));
 const loggedOut = () => JSON.parse(localStorage.getItem(LOGGED_OUT));
 const store = (key, value) => sessionStorage.setItem(key, JSON.stringify(value));
 
+/** A browser refuses to send any other characters in a header. */
+export const isToken = text => /^[\w.~+/=-]+$/.test(text);
+
+/** A client certificate and a proxy need no token. It lives as long as the tab. */
+function useToken(token) {
+  if (token) {
+    sessionStorage.setItem(TOKEN, token);
+  } else {
+    sessionStorage.removeItem(TOKEN);
+  }
+}
+
+export const currentToken = () => sessionStorage.getItem(TOKEN);
+export const hasToken = () => currentToken() !== null;
+
 /** Takes a lock for as long as the page lives. Resolves to false if another page keeps it. */
 const hold = name => new Promise(resolve => navigator.locks
     .request(name, {signal: AbortSignal.timeout(LOCK_WAIT_MS)}, () => new Promise(() => resolve(true)))
@@ -41,9 +57,9 @@ async function claimTab() {
 
 const claimed = claimTab();
 
-const step = (name, body) => call('POST', `meshkit/sign-in/${name}`, {isAnonymous: true, body});
+const step = (name, body) => send('POST', `meshkit/sign-in/${name}`, {body}).then(jsonOf);
 
-export const offersSignIn = () => get('meshkit/sign-in', {isAnonymous: true}).then(registry => 'issuer' in registry, () => false);
+export const offersSignIn = () => send('GET', 'meshkit/sign-in').then(jsonOf).then(registry => 'issuer' in registry, () => false);
 
 /** Leaves the page for the provider's. */
 export async function startSignIn() {
