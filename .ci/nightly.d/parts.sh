@@ -151,7 +151,7 @@ scenarios() {
 
 releases() { process_tests "$((2 * spare_s))" cli 'Released*IT'; }
 
-upgrade() { UPGRADE_OUT=$out/upgrade UPGRADE_SEED=$seed UPGRADE_RATE=$(size 100 50) checks upgrade; }
+upgrade() { UPGRADE_OUT=$out/upgrade UPGRADE_SEED=$seed UPGRADE_RATE=$(size 100 30) UPGRADE_APPLICATIONS=$(size 50 30) checks upgrade; }
 
 upgrades() {
     local -x UPGRADE_SEED=$seed UPGRADE_SECONDS=$upgrade_s UPGRADE_RATE

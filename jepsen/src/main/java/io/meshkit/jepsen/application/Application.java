@@ -70,13 +70,20 @@ public final class Application {
     }
 
     private void run(double rate) throws IOException, InterruptedException {
+        // One at a time, because thirty calls at once can time out in a cold JVM, before any fault.
+        for (int i = 0; i < DOCUMENTS; i++) {
+            write(i, 1);
+        }
         reporter.reportReady();
         Pacer pacer = new Pacer(rate, MAX_RUN_NANOS, CATCH_UP_NANOS, System::nanoTime);
         List<Thread> writers = new ArrayList<>();
         for (int i = 0; i < DOCUMENTS; i++) {
-            String document = name + "." + i;
-            boolean fenced = i % 2 == 0;
-            writers.add(Thread.ofPlatform().start(() -> write(document, fenced, pacer)));
+            int index = i;
+            writers.add(Thread.ofPlatform().start(() -> {
+                for (long number = 2; pacer.await(); number++) {
+                    write(index, number);
+                }
+            }));
         }
         while (System.in.read() >= 0) {
             // Waits for the end of the input; its content does not matter.
@@ -91,30 +98,22 @@ public final class Application {
         heldLeases.verifyAndRelease();
     }
 
-    /**
-     * Writes 1, 2, 3, ... to the document until the pacer stops. Fenced writes carry the leadership's fencing token.
-     */
-    private void write(String document, boolean fenced, Pacer pacer) {
-        for (long number = 1; pacer.await(); number++) {
-            long start = System.nanoTime();
-            try {
-                Struct patch = Struct.newBuilder()
-                        .putFields(
-                                COUNTER_FIELD,
-                                Value.newBuilder().setNumberValue(number).build())
-                        .build();
-                client.config()
-                        .patch(
-                                document,
-                                patch,
-                                fenced ? heldLeases.fencedOptions() : MutationOptions.getDefaultInstance());
-                counters.recordAcknowledged(document, number);
-                reporter.recordWrite(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
-            } catch (RuntimeException e) {
-                counters.recordIndeterminate(document, number);
-                reporter.reportProblem("writing " + document + " " + number + " failed after "
-                        + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) + " ms: " + e);
-            }
+    /** Writes the number to a document. The writes to every second document carry the leadership's fencing token. */
+    private void write(int index, long number) {
+        String document = name + "." + index;
+        long start = System.nanoTime();
+        try {
+            Struct patch = Struct.newBuilder()
+                    .putFields(COUNTER_FIELD, Value.newBuilder().setNumberValue(number).build())
+                    .build();
+            client.config()
+                    .patch(document, patch, index % 2 == 0 ? heldLeases.fencedOptions() : MutationOptions.getDefaultInstance());
+            counters.recordAcknowledged(document, number);
+            reporter.recordWrite(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+        } catch (RuntimeException e) {
+            counters.recordIndeterminate(document, number);
+            reporter.reportProblem("writing " + document + " " + number + " failed after "
+                    + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) + " ms: " + e);
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * failed. In an upgrade test there is one for each SDK version. Not thread-safe.
  */
 final class Applications implements AutoCloseable {
-    private static final long START_TIMEOUT_MS = 60_000;
+    private static final long START_TIMEOUT_MS = 120_000;
     private static final long POLL_INTERVAL_MS = 50;
 
     /** Before it exits, an application allows a minute each for its writers and its watch to catch up. */
