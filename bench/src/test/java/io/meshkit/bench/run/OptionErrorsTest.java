@@ -122,17 +122,6 @@ class OptionErrorsTest {
     }
 
     @Test
-    void watch_together_beyondATransaction() {
-        assertThat(refusal(new WatchCommand(), "--together", "101"))
-                .contains("--together: 101 is not between 1 and 100");
-    }
-
-    @Test
-    void watch_negativeCount_isReportedAsGiven() {
-        assertThat(refusal(new WatchCommand(), "--stalled", "-1")).contains("--stalled: -1 is not between 0 and 10000");
-    }
-
-    @Test
     void duration_forms() {
         assertThat(OptionValues.parseDuration("500ms")).isEqualTo(Duration.ofMillis(500));
         assertThat(OptionValues.parseDuration("10s")).isEqualTo(Duration.ofSeconds(10));

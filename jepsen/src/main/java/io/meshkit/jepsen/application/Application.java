@@ -104,10 +104,15 @@ public final class Application {
         long start = System.nanoTime();
         try {
             Struct patch = Struct.newBuilder()
-                    .putFields(COUNTER_FIELD, Value.newBuilder().setNumberValue(number).build())
+                    .putFields(
+                            COUNTER_FIELD,
+                            Value.newBuilder().setNumberValue(number).build())
                     .build();
             client.config()
-                    .patch(document, patch, index % 2 == 0 ? heldLeases.fencedOptions() : MutationOptions.getDefaultInstance());
+                    .patch(
+                            document,
+                            patch,
+                            index % 2 == 0 ? heldLeases.fencedOptions() : MutationOptions.getDefaultInstance());
             counters.recordAcknowledged(document, number);
             reporter.recordWrite(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
         } catch (RuntimeException e) {

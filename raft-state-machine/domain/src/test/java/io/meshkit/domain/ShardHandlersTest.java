@@ -7,9 +7,8 @@ import static io.meshkit.api.ErrorCode.REVISION_MISMATCH;
 import static io.meshkit.api.ErrorCode.STALE_FENCING_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import io.meshkit.domain.kernel.FeatureLevel;
 import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.shards.ShardChecksum;
 import io.meshkit.v1.ListShardHistoryRequest;
 import io.meshkit.v1.ListShardHistoryResponse;
@@ -20,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ShardHandlersTest {
     private static final Message P = Make.register("p");

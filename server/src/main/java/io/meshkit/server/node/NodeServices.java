@@ -1,8 +1,8 @@
 package io.meshkit.server.node;
 
 import io.meshkit.raft.Replica;
-import io.meshkit.server.leader.leases.LeaderLeaseHandler;
 import io.meshkit.server.leader.config.LeaderReports;
+import io.meshkit.server.leader.leases.LeaderLeaseHandler;
 import io.meshkit.server.observe.TlsControl;
 import io.meshkit.server.quorum.certificates.Authorities;
 import io.meshkit.server.quorum.certificates.BootstrapWiring;

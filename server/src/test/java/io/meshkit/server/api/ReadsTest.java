@@ -3,7 +3,6 @@ package io.meshkit.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.meshkit.testing.Await;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
@@ -19,6 +18,7 @@ import io.meshkit.server.quorum.proposals.ReadBarrier;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.Principal;
 import io.meshkit.server.security.access.TestAccess;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Command;

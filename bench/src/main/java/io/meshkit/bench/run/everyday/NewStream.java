@@ -1,16 +1,16 @@
 package io.meshkit.bench.run.everyday;
 
-import io.grpc.ClientCall;
-import io.grpc.CallOptions;
-import io.grpc.Metadata;
-import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
-import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
-import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import com.google.protobuf.Any;
 import io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
 import io.envoyproxy.envoy.config.endpoint.v3.LocalityLbEndpoints;
+import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.meshkit.bench.run.quorum.TargetNode;
 import io.meshkit.domain.rows.Bytes;
@@ -50,8 +50,7 @@ final class NewStream {
     }
 
     /** Waits until the cluster has at least {@code countMin} endpoints, and returns their number. */
-    static int awaitEndpoints(TargetNode node, String cluster, int countMin)
-            throws IOException, InterruptedException {
+    static int awaitEndpoints(TargetNode node, String cluster, int countMin) throws IOException, InterruptedException {
         return await(
                 node,
                 ENDPOINT_TYPE_URL,
@@ -78,26 +77,32 @@ final class NewStream {
                 .build();
         try {
             ClientCall<DiscoveryRequest, DiscoveryResponse> call = node.withBearerToken(channel)
-                    .newCall(AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(), CallOptions.DEFAULT.withExecutor(Runnable::run));
-            call.start(new ClientCall.Listener<>() {
-                @Override
-                public void onMessage(DiscoveryResponse response) {
-                    int count = response.getResourcesList().stream().mapToInt(counter).sum();
-                    if (count >= countMin) {
-                        result.complete(count);
-                    }
-                    // The node sends an update only after this acknowledgement.
-                    call.sendMessage(subscription.toBuilder()
-                            .setVersionInfo(response.getVersionInfo())
-                            .setResponseNonce(response.getNonce())
-                            .build());
-                }
+                    .newCall(
+                            AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
+                            CallOptions.DEFAULT.withExecutor(Runnable::run));
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onMessage(DiscoveryResponse response) {
+                            int count = response.getResourcesList().stream()
+                                    .mapToInt(counter)
+                                    .sum();
+                            if (count >= countMin) {
+                                result.complete(count);
+                            }
+                            // The node sends an update only after this acknowledgement.
+                            call.sendMessage(subscription.toBuilder()
+                                    .setVersionInfo(response.getVersionInfo())
+                                    .setResponseNonce(response.getNonce())
+                                    .build());
+                        }
 
-                @Override
-                public void onClose(Status status, Metadata trailers) {
-                    result.completeExceptionally(status.asException());
-                }
-            }, new Metadata());
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            result.completeExceptionally(status.asException());
+                        }
+                    },
+                    new Metadata());
             call.sendMessage(subscription);
             call.request(Integer.MAX_VALUE);
             return result.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -6,8 +6,6 @@ import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.ShardServiceGrpc;
-import io.meshkit.v1.TransactRequest;
-import io.meshkit.v1.TransactionServiceGrpc;
 import io.meshkit.v1.UpsertShardRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,11 +50,7 @@ final class ChangeWriter implements AutoCloseable {
      * @param datasets the namespaces to change in turn, all with the same number of keys
      * @param perSecond the target number of changes per second
      */
-    ChangeWriter(
-            MeshKitClient client,
-            CallSettings settings,
-            List<Dataset> datasets,
-            int perSecond) {
+    ChangeWriter(MeshKitClient client, CallSettings settings, List<Dataset> datasets, int perSecond) {
         this.client = client;
         this.settings = settings;
         this.datasets = List.copyOf(datasets);

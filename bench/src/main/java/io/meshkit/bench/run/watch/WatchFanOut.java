@@ -59,8 +59,7 @@ public final class WatchFanOut {
      * @param perSecond the number of changes per second
      * @throws IllegalStateException if a watch is rejected or a step takes more than five minutes
      */
-    public WatchSample run(int watchers, int perSecond, Duration warmup, Duration window)
-            throws InterruptedException {
+    public WatchSample run(int watchers, int perSecond, Duration warmup, Duration window) throws InterruptedException {
         Histogram sendToDeliveryNanos = new ConcurrentHistogram(LATENCY_NANOS_MAX, 3);
         Histogram ackToDeliveryNanos = new ConcurrentHistogram(LATENCY_NANOS_MAX, 3);
         AtomicBoolean isMeasuring = new AtomicBoolean();
@@ -146,8 +145,7 @@ public final class WatchFanOut {
     }
 
     /** Writes for the warm-up time, then waits until the watchers have received that backlog. */
-    private void warmUp(int perSecond, Duration warmup, List<BenchmarkWatcher> watches)
-            throws InterruptedException {
+    private void warmUp(int perSecond, Duration warmup, List<BenchmarkWatcher> watches) throws InterruptedException {
         ChangeWriter writer = newWriter(perSecond);
         try (writer) {
             writer.start();

@@ -113,7 +113,12 @@ public final class AuditCommand {
                         flags);
             } else {
                 mesh.list(
-                        session, AuditServiceGrpc.getListAuditMethod(), request, AuditEntry.class, Tables.audit(request), flags);
+                        session,
+                        AuditServiceGrpc.getListAuditMethod(),
+                        request,
+                        AuditEntry.class,
+                        Tables.audit(request),
+                        flags);
             }
         }
         return 0;

@@ -1,10 +1,10 @@
 package io.omnirelay.cli.mesh.tables;
 
-import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.ConfigVersionState;
 import io.meshkit.v1.DeniedAttempt;
+import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.PeerVersions;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.Shard;

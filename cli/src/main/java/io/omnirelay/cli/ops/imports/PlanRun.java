@@ -1,7 +1,5 @@
 package io.omnirelay.cli.ops.imports;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -20,9 +18,11 @@ import io.omnirelay.transport.internal.DeterministicBytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

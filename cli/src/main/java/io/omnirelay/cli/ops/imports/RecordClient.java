@@ -1,6 +1,5 @@
 package io.omnirelay.cli.ops.imports;
 
-import io.meshkit.v1.TransactionServiceGrpc;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -25,6 +24,7 @@ import io.meshkit.v1.RebalanceServiceGrpc;
 import io.meshkit.v1.SimulateMutationsRequest;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.meshkit.v1.SimulatedMutation;
+import io.meshkit.v1.TransactionServiceGrpc;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.common.CallerRights;
 import io.omnirelay.cli.common.Session;

@@ -1,6 +1,5 @@
 package io.meshkit.domain.restore;
 
-import io.meshkit.domain.shards.DeletedShards;
 import com.google.protobuf.Message;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.clusters.ClusterKind;
@@ -22,6 +21,7 @@ import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.services.ServiceKind;
+import io.meshkit.domain.shards.DeletedShards;
 import io.meshkit.domain.shards.ShardHolders;
 import io.meshkit.domain.shards.ShardKind;
 import io.meshkit.storage.Cursor;

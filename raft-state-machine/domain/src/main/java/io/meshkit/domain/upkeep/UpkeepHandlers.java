@@ -1,6 +1,5 @@
 package io.meshkit.domain.upkeep;
 
-import io.meshkit.domain.shards.DeletedShards;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Dedupe;
@@ -9,6 +8,7 @@ import io.meshkit.domain.peers.PeerIndexes;
 import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.domain.records.UpkeepHandler;
 import io.meshkit.domain.rows.PositionTokens;
+import io.meshkit.domain.shards.DeletedShards;
 import io.meshkit.domain.shards.ShardLabelIndex;
 import io.meshkit.domain.time.DeadlineCorrector;
 import io.meshkit.domain.time.RewindHandler;

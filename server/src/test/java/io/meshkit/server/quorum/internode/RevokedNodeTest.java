@@ -3,7 +3,6 @@ package io.meshkit.server.quorum.internode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.meshkit.testing.Await;
 import com.codahale.metrics.Counter;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -16,6 +15,7 @@ import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.quorum.disk.DiskGate;
 import io.meshkit.server.quorum.members.MemberDirectory;
 import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.QuorumMemberRecord.State;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;

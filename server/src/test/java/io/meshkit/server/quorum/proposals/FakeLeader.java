@@ -1,6 +1,5 @@
 package io.meshkit.server.quorum.proposals;
 
-import io.meshkit.testing.Await;
 import io.grpc.MethodDescriptor;
 import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.internal.v1.ReadIndexResponse;
@@ -8,6 +7,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.FakeMembers;
 import io.meshkit.server.runtime.calls.MemberCalls;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import java.util.ArrayList;
