@@ -2,6 +2,7 @@ package io.omnirelay.cli.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.v1.TransactRequest;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import io.meshkit.api.ErrorCode;
@@ -225,12 +226,12 @@ class ImportExportTest {
             many.append("  - {id: p-").append(i).append("}\n");
         }
         Files.writeString(file, many);
-        // Each peer gets its number once, because the client repeats a call that was refused.
+        // Each batch gets its number once, because the client repeats a call that was refused.
         AtomicInteger tried = new AtomicInteger();
         Map<String, Integer> numbers = new ConcurrentHashMap<>();
-        registry.server().on("RegisterPeer", request -> {
-            String id = ((RegisterPeerRequest) request).getPeer().getId();
-            if (numbers.computeIfAbsent(id, any -> tried.incrementAndGet()) > 100) {
+        registry.server().on("Transact", request -> {
+            String id = ((TransactRequest) request).getOptions().getRequestId();
+            if (numbers.computeIfAbsent(id, any -> tried.incrementAndGet()) > 3) {
                 throw RegistryException.of(ErrorCode.NO_QUORUM, "nobody answers", "");
             }
             return registry.answer(request);
@@ -238,12 +239,13 @@ class ImportExportTest {
         Cli.Result broken = importing("--import-id", "i", "--timeout", "5s");
         // The outcome is unknown if an attempt happens to be in flight when the timeout expires.
         assertThat(broken.exitCode()).isIn(ErrorCode.NO_QUORUM.exitCode(), ErrorCode.DEADLINE_EXCEEDED.exitCode());
-        assertThat(broken.out()).contains("100 created").contains("not tried");
+        assertThat(broken.out()).contains("96 created").contains("not tried");
         assertThat(broken.err()).contains("repeat the command with --import-id i");
-        assertThat(tried.get()).isLessThan(1_000);
+        assertThat(tried.get()).isLessThan(30);
+        assertThat(registry.server().requests("RegisterPeer")).isEmpty();
 
-        registry.server().on("RegisterPeer", registry::answer);
-        assertThat(importing("--import-id", "i").out()).contains("1900 created, 0 changed, 100 unchanged, 0 failed");
+        registry.server().on("Transact", registry::answer);
+        assertThat(importing("--import-id", "i").out()).contains("1904 created, 0 changed, 96 unchanged, 0 failed");
     }
 
     @Test
