@@ -30,6 +30,7 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Streams.Rows;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;
+import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.io.PrintStream;
 import java.util.Iterator;
 import java.util.List;
@@ -176,7 +177,7 @@ public final class MeshCommand {
     private <E extends Message> void printListDocument(
             MethodDescriptor<?, ?> method, Iterator<E> records, Format format, BooleanSupplier wasLimited) {
         StreamedDocument document = new StreamedDocument(streams.out(), format);
-        document.printList(listName(method), records, Json::indented);
+        document.printList(listName(method), records, Defaults.PRINT);
         if (wasLimited.getAsBoolean()) {
             document.printMember(VisibleReads.LIMITED_KEY, true);
         }

@@ -9,6 +9,7 @@ import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.file.Records;
+import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -76,7 +77,7 @@ class OutputFormatProperties {
         ConfigDocument config = document(text);
         ByteArrayOutputStream list = new ByteArrayOutputStream();
         new StreamedDocument(new PrintStream(list, true, UTF_8), Format.YAML)
-                .printList("config", List.of(config).iterator(), Json::withoutDefaults);
+                .printList("config", List.of(config).iterator(), Defaults.OMIT);
         String yaml = "apiVersion: meshkit.io/v1\nkind: Mesh\n" + list.toString(UTF_8) + "# end\n";
         String json = "{\"apiVersion\": \"meshkit.io/v1\", \"kind\": \"Mesh\", \"config\": [" + Json.singleLine(config)
                 + "]}";

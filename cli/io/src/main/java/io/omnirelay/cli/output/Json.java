@@ -5,6 +5,7 @@ import io.omnirelay.transport.internal.UnicodeLineBreaks;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.YamlWriter;
 import io.omnirelay.transport.json.JsonText;
+import io.omnirelay.transport.json.ProtoJson.Defaults;
 
 /**
  * Formats protobuf messages for the CLI's output, as the same JSON that the REST API sends or as the equivalent YAML.
@@ -17,7 +18,7 @@ public final class Json {
         return JsonWriter.indented(message);
     }
 
-    /** Returns indented JSON without default values, for people and for exported files. */
+    /** Returns indented JSON without default values, for people. */
     public static String withoutDefaults(Message message) {
         return JsonWriter.indented(JsonWriter.withoutDefaults(message));
     }
@@ -29,12 +30,12 @@ public final class Json {
 
     /** Returns YAML that includes default values. The text ends with a line feed. */
     public static String yamlWithDefaults(Message message) {
-        return yaml(indented(message));
+        return YamlWriter.print(message, Defaults.PRINT);
     }
 
     /** Returns YAML without default values. The text ends with a line feed. */
     public static String yaml(Message message) {
-        return yaml(withoutDefaults(message));
+        return YamlWriter.print(message, Defaults.OMIT);
     }
 
     /** Converts JSON to YAML, in block style. */

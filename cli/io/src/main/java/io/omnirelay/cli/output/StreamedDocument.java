@@ -1,14 +1,16 @@
 package io.omnirelay.cli.output;
 
+import com.google.protobuf.Message;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import io.omnirelay.transport.internal.formats.YamlWriter;
+import io.omnirelay.transport.json.JsonText;
+import io.omnirelay.transport.json.ProtoJson;
+import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -16,10 +18,8 @@ import java.util.stream.Collectors;
  * items. Not thread-safe.
  */
 public final class StreamedDocument {
-    /** So much JSON is converted in parallel, because writing YAML takes most of the time of a large export. */
-    private static final int BATCH_CHARS = 64 << 10;
-
-    private static final Pattern BEFORE_FILLED_LINE = Pattern.compile("\n(?=[^\n])");
+    /** Items are printed in batches of about this size, because each check of the stream flushes it. */
+    private static final int BATCH_BYTES = 32 << 10;
 
     private final PrintStream out;
     private final boolean isJson;
@@ -35,34 +35,34 @@ public final class StreamedDocument {
         out.print(isJson ? nextJsonKey(name) + JsonWriter.compact(scalar) : YamlWriter.print(Mapping.of(name, scalar)));
     }
 
-    /**
-     * Prints a list, and stops early if the stream has failed.
-     *
-     * @param toJson converts an item to indented JSON
-     */
-    public <T> void printList(String name, Iterator<T> items, Function<T, String> toJson) {
+    /** Prints a list, and stops early if the stream has failed. */
+    public void printList(String name, Iterator<? extends Message> items, Defaults defaults) {
         boolean isEmpty = !items.hasNext();
         out.print(isJson ? nextJsonKey(name) + "[" : name + (isEmpty ? ": []\n" : ":\n"));
-        String between = isJson ? ",\n" : "";
-        for (String before = isJson ? "\n" : ""; items.hasNext() && !out.checkError(); before = between) {
-            List<String> batch = new ArrayList<>();
-            for (int chars = 0;
-                    chars < BATCH_CHARS && items.hasNext();
-                    chars += batch.getLast().length()) {
-                batch.add(toJson.apply(items.next()));
-            }
-            out.print(batch.parallelStream().map(this::listItem).collect(Collectors.joining(between, before, "")));
+        for (String before = "\n"; items.hasNext() && !out.checkError(); before = ",\n") {
+            List<Message> batch = nextBatch(items);
+            out.print(isJson ? before + jsonItems(batch, defaults) : YamlWriter.printItems(batch, defaults));
         }
         if (isJson) {
             out.print(isEmpty ? "]" : "\n  ]");
         }
     }
 
-    private String listItem(String json) {
-        // Blanks and empty lines at the end of YAML may belong to a block of text.
-        return isJson
-                ? json.indent(4).stripTrailing()
-                : "  - " + BEFORE_FILLED_LINE.matcher(Json.yaml(json)).replaceAll("\n    ");
+    private static List<Message> nextBatch(Iterator<? extends Message> items) {
+        List<Message> batch = new ArrayList<>();
+        for (int bytes = 0;
+                bytes < BATCH_BYTES && items.hasNext();
+                bytes += 1 + batch.getLast().getSerializedSize()) {
+            batch.add(items.next());
+        }
+        return batch;
+    }
+
+    private static String jsonItems(List<Message> items, Defaults defaults) {
+        return items.stream()
+                .map(item -> JsonText.indented(json -> ProtoJson.print(item, defaults, json)))
+                .map(json -> json.indent(4).stripTrailing())
+                .collect(Collectors.joining(",\n"));
     }
 
     /** Ends the document. Without this call, JSON stays malformed, so a reader notices that it is incomplete. */

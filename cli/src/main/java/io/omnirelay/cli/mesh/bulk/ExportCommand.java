@@ -18,10 +18,10 @@ import io.omnirelay.cli.ops.imports.RecordClient;
 import io.omnirelay.cli.ops.regions.Regions;
 import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Format;
-import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.StreamedDocument;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -156,7 +156,7 @@ public final class ExportCommand implements Callable<Integer> {
                 document.printMember(VisibleReads.LIMITED_KEY, true);
                 isMarked = true;
             }
-            document.printList(kind.key(), records, Json::withoutDefaults);
+            document.printList(kind.key(), records, Defaults.OMIT);
         }
         document.finish();
         if (format != Format.JSON) {

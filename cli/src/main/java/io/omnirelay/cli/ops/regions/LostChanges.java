@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.regions;
 
+import com.google.common.collect.Iterators;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ListLostChangesRequest;
 import io.meshkit.v1.RecordChange;
@@ -7,13 +8,13 @@ import io.meshkit.v1.RegionState;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
-import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.StreamedDocument;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.transport.internal.formats.YamlWriter;
+import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -79,7 +80,7 @@ public record LostChanges(Session session) {
             StreamedDocument document = new StreamedDocument(out, Format.YAML);
             document.printMember("region", YamlWriter.quoted(regionState.getRegion()));
             document.printMember("lostRecords", regionState.getLostRecords());
-            document.printList("entries", entries(), lostEntry -> {
+            Iterator<AuditEntry> listed = Iterators.transform(entries(), lostEntry -> {
                 AuditEntry.Builder entry =
                         lostEntry.toBuilder().clearHash().clearTerm().clearLogIndex();
                 entry.getOriginBuilder().clearRetry().clearCounters();
@@ -88,8 +89,9 @@ public record LostChanges(Session session) {
                 // replicated.
                 changeCount.addAndGet(entry.getOrigin().getAfter().getSequence()
                         - entry.getOrigin().getBefore().getSequence());
-                return Json.withoutDefaults(entry.build());
+                return entry.build();
             });
+            document.printList("entries", listed, Defaults.OMIT);
             document.printMember("listedRecords", changeCount.get());
         });
         return changeCount.get();

@@ -184,7 +184,7 @@ public record JsonNodeParser(
         };
     }
 
-    private static String withoutExponent(String number) {
+    static String withoutExponent(String number) {
         if (number.indexOf('e') < 0 && number.indexOf('E') < 0) {
             // A BigDecimal would drop the sign of -0.0.
             return number;

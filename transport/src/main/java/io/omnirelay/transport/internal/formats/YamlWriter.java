@@ -1,18 +1,18 @@
 package io.omnirelay.transport.internal.formats;
 
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
+import com.google.common.io.CharStreams;
+import com.google.protobuf.Message;
+import io.omnirelay.transport.json.ProtoJson;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
-import org.yaml.snakeyaml.emitter.Emitter;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
@@ -22,11 +22,10 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
-import org.yaml.snakeyaml.serializer.Serializer;
 
 /**
- * Writes Java values or JSON text as YAML that all parsers read the same way: a string that could be mistaken for
- * another type is quoted. A text of several lines is a literal block wherever YAML allows one, so that a line diff of
+ * Writes Java values, protobuf messages or JSON text as YAML that all parsers read the same way: a string that could be
+ * mistaken for another type is quoted. A text of several lines is a literal block wherever YAML allows one, so that a line diff of
  * the output shows the lines that have changed.
  */
 public final class YamlWriter {
@@ -36,6 +35,10 @@ public final class YamlWriter {
 
     /** Matches what SnakeYAML reads as a string, but other YAML or JSON parsers read as a boolean or number. */
     private static final Pattern NON_STRING_IN_OTHER_PARSERS = Pattern.compile("[yYnN]|[-+]?[\\d.]+[eE][-+]?\\d+");
+
+    /** The words that some parser reads as a boolean, a number or null, in lower case. */
+    private static final Set<String> KEYWORDS =
+            Set.of("y", "n", "yes", "no", "on", "off", "true", "false", "null", "nan", "infinity");
 
     private static final Pattern LEADING_ZERO = Pattern.compile("0[\\d_]+");
     private static final Resolver RESOLVER = new Resolver();
@@ -53,13 +56,28 @@ public final class YamlWriter {
      * Writes a map, a collection, a string, a number, a boolean or an {@link Inline}. The text ends with a line feed.
      */
     public static String print(Object value) {
-        return serialize(toNode(value, FlowStyle.BLOCK));
+        return document(yaml -> write(yaml, value, FlowStyle.BLOCK));
+    }
+
+    /** Writes a message with the names and values of its {@link ProtoJson JSON}. The text ends with a line feed. */
+    public static String print(Message message, ProtoJson.Defaults defaults) {
+        return document(yaml -> ProtoJson.print(message, defaults, yaml));
+    }
+
+    /** Writes messages as items that are indented for the list of a top-level key. */
+    public static String printItems(List<? extends Message> messages, ProtoJson.Defaults defaults) {
+        return document(yaml -> {
+            yaml.writeStartArray();
+            messages.forEach(message -> ProtoJson.print(message, defaults, yaml));
+            yaml.writeEndArray();
+        });
     }
 
     /** Converts JSON to YAML in block style. The text ends with a line feed. */
     public static String fromJson(String json) {
-        return serialize(toBlockStyle(JsonNodeParser.parse(json, Integer.MAX_VALUE)
-                .orElseThrow(() -> new IllegalArgumentException("the text is not valid JSON: " + json))));
+        Node tree = JsonNodeParser.parse(json, Integer.MAX_VALUE)
+                .orElseThrow(() -> new IllegalArgumentException("the text is not valid JSON: " + json));
+        return document(yaml -> writeInBlockStyle(yaml, tree));
     }
 
     /** Returns a string node that is always written in double quotes. */
@@ -76,67 +94,56 @@ public final class YamlWriter {
         return new ScalarNode(RESOLVER.resolve(NodeId.scalar, text, true), text, null, null, ScalarStyle.PLAIN);
     }
 
-    private static String serialize(Node tree) {
-        DumperOptions options = new DumperOptions();
-        options.setIndent(2);
-        options.setIndicatorIndent(2);
-        options.setIndentWithIndicator(true);
-        options.setSplitLines(false);
-        StringWriter text = new StringWriter();
-        // A new Yaml object takes longer to set up than a record to write.
-        Serializer serializer = new Serializer(new Emitter(text, options), RESOLVER, options, null);
-        try {
-            serializer.open();
-            serializer.serialize(tree);
-            serializer.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static String document(Consumer<YamlEvents> content) {
+        StringBuilder text = new StringBuilder();
+        YamlEvents yaml = new YamlEvents(CharStreams.asWriter(text));
+        content.accept(yaml);
+        yaml.close();
         return text.toString().replace(PADDING, "").replace(TAB, "\t");
     }
 
-    private static Node toNode(Object value, FlowStyle style) {
-        if (value instanceof Inline inline) {
-            return toNode(inline.value(), FlowStyle.FLOW);
+    private static void write(YamlEvents yaml, Object value, FlowStyle style) {
+        switch (value) {
+            case Inline inline -> write(yaml, inline.value(), FlowStyle.FLOW);
+            case Map<?, ?> map -> {
+                yaml.startMapping(style);
+                map.forEach((name, member) -> {
+                    write(yaml, name, style);
+                    write(yaml, member, style);
+                });
+                yaml.writeEndObject();
+            }
+            case Collection<?> items -> {
+                yaml.startSequence(style);
+                items.forEach(item -> write(yaml, item, style));
+                yaml.writeEndArray();
+            }
+            case ScalarNode scalar -> yaml.writeScalar(scalar);
+            case String text -> yaml.writeString(text);
+            default -> yaml.writePlain(value);
         }
-        if (value instanceof Map<?, ?> map) {
-            List<NodeTuple> members = new ArrayList<>();
-            map.forEach((name, member) -> members.add(new NodeTuple(toNode(name, style), toNode(member, style))));
-            return new MappingNode(Tag.MAP, members, style);
-        }
-        if (value instanceof Collection<?> items) {
-            return new SequenceNode(
-                    Tag.SEQ, items.stream().map(item -> toNode(item, style)).toList(), style);
-        }
-        if (value instanceof ScalarNode scalar) {
-            // Copy the node, because the emitter would write an alias if the same instance occurred twice.
-            return new ScalarNode(scalar.getTag(), scalar.getValue(), null, null, scalar.getScalarStyle());
-        }
-        return value instanceof String text ? string(text) : plain(value.toString());
     }
 
-    private static Node toBlockStyle(Node node) {
+    private static void writeInBlockStyle(YamlEvents yaml, Node node) {
         if (node instanceof MappingNode mapping) {
-            return new MappingNode(
-                    Tag.MAP,
-                    mapping.getValue().stream()
-                            .map(entry ->
-                                    new NodeTuple(toBlockStyle(entry.getKeyNode()), toBlockStyle(entry.getValueNode())))
-                            .toList(),
-                    FlowStyle.BLOCK);
+            yaml.writeStartObject();
+            for (NodeTuple member : mapping.getValue()) {
+                writeInBlockStyle(yaml, member.getKeyNode());
+                writeInBlockStyle(yaml, member.getValueNode());
+            }
+            yaml.writeEndObject();
+        } else if (node instanceof SequenceNode sequence) {
+            yaml.writeStartArray();
+            sequence.getValue().forEach(item -> writeInBlockStyle(yaml, item));
+            yaml.writeEndArray();
+        } else {
+            String text = ((ScalarNode) node).getValue();
+            // The text decides a number's tag. With the tag of a float, 1e16 would be written as a quoted integer.
+            yaml.writeScalar(node.getTag().equals(Tag.STR) ? string(text) : plain(text));
         }
-        if (node instanceof SequenceNode sequence) {
-            return new SequenceNode(
-                    Tag.SEQ,
-                    sequence.getValue().stream().map(YamlWriter::toBlockStyle).toList(),
-                    FlowStyle.BLOCK);
-        }
-        ScalarNode scalar = (ScalarNode) node;
-        // The text decides a number's tag. With the tag of a float, 1e16 would be written as a quoted integer.
-        return scalar.getTag().equals(Tag.STR) ? string(scalar.getValue()) : plain(scalar.getValue());
     }
 
-    private static Node string(String text) {
+    static ScalarNode string(String text) {
         if (isSafeUnquoted(text)) {
             return new ScalarNode(Tag.STR, text, null, null, ScalarStyle.PLAIN);
         }
@@ -171,12 +178,12 @@ public final class YamlWriter {
                         && !NON_STRING_IN_OTHER_PARSERS.matcher(text).matches());
     }
 
-    /** Recognizes most keys and names without the patterns: no number, boolean or null begins with these letters. */
+    /** Recognizes most keys and names without the patterns. */
     private static boolean isWord(String text) {
-        if (text.isEmpty() || "abcdeghijklmpqrsuvwxz".indexOf(text.charAt(0)) < 0) {
+        if (text.isEmpty() || !Character.isLetter(text.charAt(0)) || KEYWORDS.contains(text.toLowerCase(Locale.ROOT))) {
             return false;
         }
-        for (int i = 1; i < text.length(); i++) {
+        for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c > 'z' || !(Character.isLetterOrDigit(c) || c == '-' || c == '_')) {
                 return false;
