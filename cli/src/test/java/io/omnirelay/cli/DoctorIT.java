@@ -2,6 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -77,6 +78,45 @@ class DoctorIT {
         assertThat(restart.exitCode()).as(restart.err()).isEqualTo(3);
     }
 
+    /** A running node answers for itself, and gives the findings that the installed server gives without its help. */
+    private void checkEditedSettings() throws IOException {
+        Path file = directory.resolve("quorum/node-1/server.yaml");
+        String text = Files.readString(file);
+        Path reader = directory.resolve("reader");
+        new Cli(directory).ok("mesh", "access", "grant", "ada", "--as", "reader", "--context-out", reader.toString());
+        for (String name : List.of("node-1", "tls", "access.yaml")) {
+            Files.createSymbolicLink(
+                    reader.resolve(name), directory.resolve("quorum").resolve(name));
+        }
+
+        Files.writeString(file, text + "limits: {leader-wait-ms: never}\n");
+        assertThat(configurationFindings(reader)).singleElement().asString().contains("warning", "'never' is not");
+
+        Files.writeString(
+                file, text.replace("tls/raft.key", "tls/server.key") + "raft: {election-timeout-min-ms: 400}\n");
+        assertThat(String.join("\n", configurationFindings(reader)))
+                .contains("tls.raft: ", "raft.election-timeout-min-ms is 400");
+        Files.writeString(file, text);
+    }
+
+    private List<String> configurationFindings(Path reader) {
+        Cli.Result asked = run("doctor", "--json", "-v");
+        Cli.Result notAsked = run("doctor", "--json", "-v", "--context", reader.toString());
+        assertThat(asked.err()).contains("CheckSettings: node=node-1");
+        assertThat(notAsked.err()).doesNotContain("CheckSettings");
+        assertThat(configurationLines(notAsked, reader))
+                .isEqualTo(configurationLines(asked, directory.resolve("quorum")));
+        return configurationLines(asked, directory.resolve("quorum"));
+    }
+
+    private static List<String> configurationLines(Cli.Result json, Path context) {
+        return json.out()
+                .lines()
+                .filter(line -> line.matches(".*\"check\": \"(settings|tls)\".*"))
+                .map(line -> line.replace(context.toString(), "DIR"))
+                .toList();
+    }
+
     @Test
     void doctor_reportsWhatIsWrong_whateverRuns() throws Exception {
         Cli.Result before = run("doctor", "--json");
@@ -89,7 +129,7 @@ class DoctorIT {
         assertThat(up.exitCode()).as(up.err()).isZero();
         Cli.Result running = run("doctor", "--json");
         assertThat(running.out()).contains("\"serves\": true");
-        for (String check : List.of("lag", "settings", "udp")) {
+        for (String check : List.of("lag", "settings", "tls", "udp")) {
             assertThat(found(running, check)).as(check).containsExactly("well node-1");
         }
         for (String check : List.of("majority", "clock", "version", "authority", "capacity", "isolation")) {
@@ -101,6 +141,7 @@ class DoctorIT {
 
         checkOpenService();
         checkApplicationCredential();
+        checkEditedSettings();
 
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Path context = Files.writeString(
@@ -131,6 +172,7 @@ class DoctorIT {
             Cli.Result down = run("doctor", "--json");
             assertThat(down.exitCode()).isEqualTo(9);
             assertThat(found(down, "member")).containsExactly("warning node-1");
+            assertThat(found(down, "tls")).containsExactly("well node-1");
             assertThat(found(down, "ports")).containsExactly("warning node-1");
             assertThat(down.out()).contains("another program is using port " + other.getLocalPort());
             assertThat(found(down, "certificate")).contains("well node-1");

@@ -107,6 +107,8 @@ class VerbCoverageTest {
                         // A config sync that keeps running sends it; see ConfigSyncIT.
                         .filter(method -> !method.equals("ReportConfig"))
                         .filter(method -> !method.equals("ListPurgedContent"))
+                        // The doctor asks only nodes whose processes it finds; see DoctorIT.
+                        .filter(method -> !method.equals("CheckSettings"))
                         // What regions ask each other.
                         .filter(method ->
                                 !method.equals("ListSharedCredentials") && !method.equals("ListReleaseReports"))

@@ -10,7 +10,6 @@ import io.meshkit.server.node.reload.ValidatedConfig;
 import io.meshkit.server.observe.Logging;
 import io.meshkit.server.runtime.clock.NodeClock;
 import io.meshkit.server.runtime.config.ConfigException;
-import io.meshkit.server.runtime.config.ConfigLoader;
 import io.meshkit.server.runtime.config.ConfigSources;
 import io.meshkit.server.runtime.config.LimitsSettings;
 import io.meshkit.server.runtime.config.ResolvedSettings;
@@ -84,9 +83,7 @@ public final class RegistryServer {
                 return 0;
             }
             if (options.printConfig()) {
-                ResolvedSettings settings = ConfigLoader.load(options.sources(environment));
-                // Called only to validate the settings.
-                ServerConfig.of(settings);
+                ResolvedSettings settings = ConfigCheck.loadSettings(options.sources(environment));
                 settings.warnings().forEach(warning -> err.println("warning: " + warning));
                 out.print(settings.print());
                 return 0;

@@ -1,44 +1,53 @@
 package io.omnirelay.cli.doctor;
 
+import io.meshkit.v1.CheckSettingsResponse;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Turns the output of {@code server run --check}, which validates a node's configuration, into findings for the
- * diagnostic command {@code omnirelay doctor}. It extracts TLS problems, skipped handshakes, and members whose
- * configured address differs from the one stored in the Raft membership.
- * Lines are recognized by their severity and the key of their setting, so their wording may change.
+ * Turns the server's check of a node's configuration into findings for {@code omnirelay doctor}. It extracts invalid
+ * settings, TLS problems, skipped handshakes, and members whose configured address differs from the one stored in the
+ * Raft membership. Messages are recognized by their severity and the key of their setting, so their wording may change.
  */
 public final class ServerCheckFindings {
-    private static final Pattern TLS_PROBLEM = Pattern.compile("(?m)^  ((?:tls\\.[a-z.]+|replication): .*)$");
-    private static final Pattern TLS_SKIPPED = Pattern.compile("(?m)^  note: skipped: (tls\\.[a-z.]+: .*)$");
-
-    private static final Pattern CHANGED_ADDRESS = Pattern.compile("(?m)^  (?:warning: )?(members: .*)$");
+    private static final Pattern TLS_PROBLEM = Pattern.compile("(tls\\.[a-z.]+|replication): ");
+    private static final String SKIPPED = "skipped: ";
 
     private ServerCheckFindings() {}
 
-    public static List<Finding> parse(String node, String output, int exitCode) {
-        List<Finding> findings = new ArrayList<>(tlsFindings(node, output, exitCode));
-        CHANGED_ADDRESS
-                .matcher(output)
-                .results()
-                .forEach(line -> findings.add(Check.ADDRESSES.warning(node, line.group(1), "")));
+    /** @param file the node's configuration file */
+    public static List<Finding> of(String node, Path file, CheckSettingsResponse check) {
+        if (check.getSettingsCount() == 0) {
+            return List.of(Check.SETTINGS.warning(
+                    node,
+                    "The configuration cannot be used:\n  " + String.join("\n  ", check.getProblemsList()),
+                    "Correct " + file + ", or the environment variable that the message mentions."));
+        }
+        List<Finding> findings = new ArrayList<>(tlsFindings(node, check));
+        Stream.concat(check.getProblemsList().stream(), check.getWarningsList().stream())
+                .filter(message -> message.startsWith("members: "))
+                .forEach(message -> findings.add(Check.ADDRESSES.warning(node, message, "")));
         return findings;
     }
 
-    private static List<Finding> tlsFindings(String node, String output, int exitCode) {
+    private static List<Finding> tlsFindings(String node, CheckSettingsResponse check) {
         List<Finding> findings = new ArrayList<>();
-        TLS_PROBLEM.matcher(output).results().forEach(line -> findings.add(Check.TLS.warning(node, line.group(1), "")));
-        TLS_SKIPPED.matcher(output).results().forEach(line -> findings.add(Check.TLS.unknown(node, line.group(1))));
+        check.getProblemsList().stream()
+                .filter(problem -> TLS_PROBLEM.matcher(problem).lookingAt())
+                .forEach(problem -> findings.add(Check.TLS.warning(node, problem, "")));
+        check.getNotesList().stream()
+                .filter(note -> note.startsWith(SKIPPED + "tls."))
+                .forEach(note -> findings.add(Check.TLS.unknown(node, note.substring(SKIPPED.length()))));
         if (!findings.isEmpty()) {
             return findings;
         }
+        String problems = String.join("; ", check.getProblemsList()).replaceAll("\\s+", " ");
         return List.of(
-                exitCode == 0
+                problems.isEmpty()
                         ? Check.TLS.ok(node, "TLS handshakes succeed with its certificate files")
-                        : Check.TLS.unknown(
-                                node,
-                                "server run --check fails: " + output.strip().replaceAll("\\s+", " ")));
+                        : Check.TLS.unknown(node, "server run --check fails: " + problems));
     }
 }

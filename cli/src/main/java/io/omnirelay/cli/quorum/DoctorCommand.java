@@ -7,17 +7,23 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
+import io.meshkit.v1.CheckSettingsRequest;
+import io.meshkit.v1.CheckSettingsResponse;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.GetReplicationStatusResponse;
 import io.meshkit.v1.ListRebalanceStatusRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RebalanceServiceGrpc;
+import io.meshkit.v1.SettingsServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
+import io.omnirelay.cli.common.CallerRights;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.CurrentMembers;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.context.VersionCommand;
 import io.omnirelay.cli.doctor.AddressChecks;
 import io.omnirelay.cli.doctor.CapacityChecks;
 import io.omnirelay.cli.doctor.CertificateFiles;
@@ -56,6 +62,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +102,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private final List<Finding> findings = new ArrayList<>();
     private List<Endpoint> endpoints = List.of();
     private List<String> respondingNodes = List.of();
+    private List<String> nodesOfThisVersion = List.of();
 
     public DoctorCommand(Streams streams) {
         this.streams = streams;
@@ -109,8 +117,11 @@ public final class DoctorCommand implements Callable<Integer> {
         Layout layout = Layout.of(resolver.directory());
         boolean isServing = true;
         if (Files.exists(resolver.clientYaml())) {
-            isServing = checkQuorum(quorum, layout);
-            checkClientCertificates(resolver);
+            try (Session session = quorum.session()) {
+                isServing = checkQuorum(session, quorum, layout);
+                checkClientCertificates(resolver);
+                checkThisMachine(layout, node -> askForSettings(session, node));
+            }
         } else {
             if (data == null && resolver.source() != ContextResolver.Source.DEFAULT) {
                 // A client.yaml was selected explicitly but is missing, so this throws.
@@ -122,9 +133,19 @@ public final class DoctorCommand implements Callable<Integer> {
                             ? "no member can be queried without a client.yaml: run this command where you administer"
                                     + " the quorum"
                             : "no quorum exists in " + layout.directory() + " yet"));
+            checkThisMachine(layout, _ -> Optional.empty());
         }
+        print(isServing);
+        if (!isServing) {
+            return ErrorCode.NO_QUORUM.exitCode();
+        }
+        return findings.stream().anyMatch(Finding::isWarning) ? EXIT_WARNING : 0;
+    }
+
+    private void checkThisMachine(Layout layout, Function<String, Optional<CheckSettingsResponse>> askRunningNode)
+            throws IOException {
         findings.add(JavaChecks.checkThisCommand());
-        LocalChecks localChecks = new LocalChecks(layout, streams.environment());
+        LocalChecks localChecks = new LocalChecks(layout, streams.environment(), askRunningNode);
         findings.addAll(localChecks.check(endpoints));
         // A member that runs from a copy of its files is not found as a process, but it is the one that has its ports.
         findings.removeIf(finding -> finding.check() == Check.PORTS && respondingNodes.contains(finding.subject()));
@@ -134,91 +155,109 @@ public final class DoctorCommand implements Callable<Integer> {
                 && finding.result() == Result.WELL
                 && localChecks.nodes().size() > 1
                 && localChecks.nodes().contains(finding.subject()));
-        print(isServing);
-        if (!isServing) {
-            return ErrorCode.NO_QUORUM.exitCode();
+    }
+
+    /** Returns a node's check of its own configuration, or empty if the installed server has to check it instead. */
+    private Optional<CheckSettingsResponse> askForSettings(Session session, String node) {
+        // During an upgrade, the question is whether the installed version accepts the configuration.
+        if (!nodesOfThisVersion.contains(node)) {
+            return Optional.empty();
         }
-        return findings.stream().anyMatch(Finding::isWarning) ? EXIT_WARNING : 0;
+        var method = SettingsServiceGrpc.getCheckSettingsMethod();
+        MeshKitClient client = session.client();
+        CallSettings settings = session.settings().withNode(node).withRetries(false);
+        try {
+            // A denied call would be recorded in the audit history.
+            CallerRights rights = new CallerRights(
+                    client.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), settings));
+            return rights.mayCallForAllRecords(method)
+                    ? Optional.of(client.call(method, CheckSettingsRequest.getDefaultInstance(), settings))
+                    : Optional.empty();
+        } catch (RegistryException e) {
+            return Optional.empty();
+        }
     }
 
     /** Checks the members and the replicated state, and returns false if the quorum is known to be unavailable. */
-    private boolean checkQuorum(QuorumCommand quorum, Layout layout) {
-        try (Session session = quorum.session()) {
-            // Polls all members, and adds an explanation for each one that does not respond.
-            QuorumView polled = new UnresponsiveNodes(layout, quorum.upCommandText(layout))
-                    .explain(MemberPoll.once(session, global.timeout()));
-            QuorumView view = BalancedView.of(polled, session.client());
-            endpoints = Stream.concat(
-                            session.client().endpoints().stream()
-                                    .filter(endpoint -> !view.removed().contains(endpoint.node())),
-                            view.nodes().stream()
-                                    .filter(nodeStatus -> !nodeStatus.isConfigured())
-                                    .flatMap(nodeStatus -> view.member(nodeStatus.node()).stream())
-                                    .map(Addresses::endpointOf))
-                    .toList();
-            respondingNodes = polled.nodes().stream()
-                    .filter(nodeStatus -> nodeStatus.error() == null || nodeStatus.isForbidden())
-                    .map(NodeStatus::node)
-                    .toList();
-            Optional<ErrorDetail> refusal = view.refusal();
-            if (refusal.isPresent()) {
-                checkWithoutStatus(session, view, refusal.get());
-                return true;
-            }
-            long readyCount = view.nodes().stream().filter(NodeStatus::ready).count();
-            long unseenCount =
-                    view.nodes().stream().filter(NodeStatus::isOnlySeenByLeader).count();
-            String observation = readyCount + " of " + view.nodes().size() + " members are ready, "
-                    + (unseenCount == 0 ? "" : unseenCount + " more are up, ") + view.describeLeader();
-            findings.add(
-                    view.hasMajority()
-                            ? Check.MAJORITY.ok("quorum", observation)
-                            : LostMembers.of(view)
-                                    .lostMajorityWarning()
-                                    .orElse(Check.MAJORITY.warning(
-                                            "quorum", observation, "Start the members that are down.")));
-            for (NodeStatus nodeStatus : view.nodes()) {
-                if (nodeStatus.error() != null) {
-                    findings.add(unresponsiveWarning(nodeStatus, nodeStatus.error()));
-                } else if (nodeStatus.isOnlySeenByLeader()) {
-                    findings.add(Check.MEMBER.unknown(
-                            nodeStatus.node(),
-                            "the member responds to the leader, but its own address cannot be reached from here"));
-                } else if (!nodeStatus.ready() && !nodeStatus.isCorrupted() && view.hasMajority()) {
-                    findings.add(Check.MEMBER
-                            .warning(
-                                    nodeStatus.node(),
-                                    "the member is running, but is not ready to serve",
-                                    "Check its log for the cause. To wait until it is ready, run")
-                            .withCommand(quorum.upCommandText(layout)));
-                }
-            }
-            findings.addAll(view.findings());
-            view.nodes().stream()
-                    .map(NodeStatus::status)
-                    .flatMap(status -> status == null ? Stream.empty() : status.getWarningsList().stream())
-                    .distinct()
-                    .forEach(warning -> findings.add(
-                            (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
-            checkHttp3(session);
-            List<Endpoint> members = view.members().isEmpty() ? List.of() : CurrentMembers.fetch(session.client());
-            AddressChecks.checkContext(session.context().endpoints(), members).ifPresent(findings::add);
-            if (view.isServing()) {
-                run(Check.REPLICATION, () -> checkReplication(session, members));
-                run(
-                        Check.CAPACITY,
-                        () -> CapacityChecks.check(session.client().quorum().capacity()));
-                run(Check.ISSUER, () -> IssuerChecks.check(CaCommand.list(session)));
-                run(Check.ISOLATION, () -> IsolationChecks.check(session.client()));
-                run(Check.FAILOVER, () -> FailoverChecks.check(session));
-                run(
-                        Check.EXPIRY,
-                        () -> List.of(
-                                ExpiryChecks.check(session.client().leases().summary())));
-                run(Check.SHARDS, () -> checkShards(session));
-            }
-            return view.isServing();
+    private boolean checkQuorum(Session session, QuorumCommand quorum, Layout layout) {
+        // Polls all members, and adds an explanation for each one that does not respond.
+        QuorumView polled = new UnresponsiveNodes(layout, quorum.upCommandText(layout))
+                .explain(MemberPoll.once(session, global.timeout()));
+        QuorumView view = BalancedView.of(polled, session.client());
+        endpoints = Stream.concat(
+                        session.client().endpoints().stream()
+                                .filter(endpoint -> !view.removed().contains(endpoint.node())),
+                        view.nodes().stream()
+                                .filter(nodeStatus -> !nodeStatus.isConfigured())
+                                .flatMap(nodeStatus -> view.member(nodeStatus.node()).stream())
+                                .map(Addresses::endpointOf))
+                .toList();
+        respondingNodes = polled.nodes().stream()
+                .filter(nodeStatus -> nodeStatus.error() == null || nodeStatus.isForbidden())
+                .map(NodeStatus::node)
+                .toList();
+        nodesOfThisVersion = polled.nodes().stream()
+                .filter(nodeStatus -> nodeStatus.status() instanceof GetQuorumStatusResponse status
+                        && status.getVersion().equals(VersionCommand.VERSION))
+                .map(NodeStatus::node)
+                .toList();
+        Optional<ErrorDetail> refusal = view.refusal();
+        if (refusal.isPresent()) {
+            checkWithoutStatus(session, view, refusal.get());
+            return true;
         }
+        long readyCount = view.nodes().stream().filter(NodeStatus::ready).count();
+        long unseenCount =
+                view.nodes().stream().filter(NodeStatus::isOnlySeenByLeader).count();
+        String observation = readyCount + " of " + view.nodes().size() + " members are ready, "
+                + (unseenCount == 0 ? "" : unseenCount + " more are up, ") + view.describeLeader();
+        findings.add(
+                view.hasMajority()
+                        ? Check.MAJORITY.ok("quorum", observation)
+                        : LostMembers.of(view)
+                                .lostMajorityWarning()
+                                .orElse(Check.MAJORITY.warning(
+                                        "quorum", observation, "Start the members that are down.")));
+        for (NodeStatus nodeStatus : view.nodes()) {
+            if (nodeStatus.error() != null) {
+                findings.add(unresponsiveWarning(nodeStatus, nodeStatus.error()));
+            } else if (nodeStatus.isOnlySeenByLeader()) {
+                findings.add(Check.MEMBER.unknown(
+                        nodeStatus.node(),
+                        "the member responds to the leader, but its own address cannot be reached from here"));
+            } else if (!nodeStatus.ready() && !nodeStatus.isCorrupted() && view.hasMajority()) {
+                findings.add(Check.MEMBER
+                        .warning(
+                                nodeStatus.node(),
+                                "the member is running, but is not ready to serve",
+                                "Check its log for the cause. To wait until it is ready, run")
+                        .withCommand(quorum.upCommandText(layout)));
+            }
+        }
+        findings.addAll(view.findings());
+        view.nodes().stream()
+                .map(NodeStatus::status)
+                .flatMap(status -> status == null ? Stream.empty() : status.getWarningsList().stream())
+                .distinct()
+                .forEach(warning -> findings.add(
+                        (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
+        checkHttp3(session);
+        List<Endpoint> members = view.members().isEmpty() ? List.of() : CurrentMembers.fetch(session.client());
+        AddressChecks.checkContext(session.context().endpoints(), members).ifPresent(findings::add);
+        if (view.isServing()) {
+            run(Check.REPLICATION, () -> checkReplication(session, members));
+            run(
+                    Check.CAPACITY,
+                    () -> CapacityChecks.check(session.client().quorum().capacity()));
+            run(Check.ISSUER, () -> IssuerChecks.check(CaCommand.list(session)));
+            run(Check.ISOLATION, () -> IsolationChecks.check(session.client()));
+            run(Check.FAILOVER, () -> FailoverChecks.check(session));
+            run(
+                    Check.EXPIRY,
+                    () -> List.of(ExpiryChecks.check(session.client().leases().summary())));
+            run(Check.SHARDS, () -> checkShards(session));
+        }
+        return view.isServing();
     }
 
     /** Checks what an application's credential can see: whether the members are reachable and accept it. */

@@ -1,6 +1,7 @@
 package io.omnirelay.cli.quorum.process;
 
 import io.meshkit.client.Endpoint;
+import io.meshkit.v1.CheckSettingsResponse;
 import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.DiskProbe;
@@ -15,27 +16,24 @@ import io.omnirelay.cli.quorum.files.NodeMarks;
 import io.omnirelay.cli.quorum.files.NodeSpec;
 import io.omnirelay.cli.quorum.files.Ports;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The checks of {@code omnirelay doctor} for the nodes on this machine, running or not: their settings, certificates,
- * ports, disks and memory. It reads their settings by running the server with {@code --print-config} and
- * {@code --check}.
+ * ports, disks and memory. A running node checks its own configuration. Starting the server for that takes seconds, so it
+ * is left for the nodes that cannot be asked.
  */
 public final class LocalChecks {
-    private static final String NO_OPTIONS_VARIABLE = "";
     private static final long MIN_FREE_BYTES_DEFAULT = 512L << 20;
     private static final long ELECTION_TIMEOUT_DEFAULT_MS = 1_000;
 
@@ -51,6 +49,7 @@ public final class LocalChecks {
 
     private final Layout layout;
     private final Map<String, String> environment;
+    private final Function<String, Optional<CheckSettingsResponse>> askRunningNode;
     private final List<Finding> findings = new ArrayList<>();
     private List<String> localNodeIds = List.of();
 
@@ -58,16 +57,23 @@ public final class LocalChecks {
      * A node on this machine.
      *
      * @param settings its effective settings; empty if its configuration is invalid
+     * @param findings the results of the server's check of its configuration
      */
-    private record NodeConfig(String node, @Nullable ProcessHandle process, Map<String, String> settings) {
+    private record NodeConfig(
+            String node, @Nullable ProcessHandle process, Map<String, String> settings, List<Finding> findings) {
         long number(String key, long defaultValue) {
             return Settings.numberOrDefault(settings, key, defaultValue);
         }
     }
 
-    public LocalChecks(Layout layout, Map<String, String> environment) {
+    /** @param askRunningNode returns a node's check of its own configuration, or empty if it cannot be asked */
+    public LocalChecks(
+            Layout layout,
+            Map<String, String> environment,
+            Function<String, Optional<CheckSettingsResponse>> askRunningNode) {
         this.layout = layout;
         this.environment = environment;
+        this.askRunningNode = askRunningNode;
     }
 
     /**
@@ -101,6 +107,7 @@ public final class LocalChecks {
         }
         List<NodeConfig> nodes =
                 localNodeIds.parallelStream().map(this::readNodeConfig).toList();
+        nodes.forEach(node -> findings.addAll(node.findings()));
         long peakMemoryBytes = 0;
         for (NodeConfig node : nodes) {
             peakMemoryBytes += MachineChecks.peakMemoryBytes(maxHeapBytes(node), node.settings());
@@ -205,85 +212,20 @@ public final class LocalChecks {
         return MachineProbe.maxHeapBytes(flags);
     }
 
-    /** Reads the settings that a running node was started with, or that a stopped one would be started with. */
+    /** Reads the settings that the node would be started with now. */
     private NodeConfig readNodeConfig(String node) {
-        Optional<ProcessHandle> process = new NodeProcess(layout, node).find();
-        List<String> arguments =
-                new ArrayList<>(List.of("--config", layout.config(node).toString()));
-        Map<String, String> variables = new HashMap<>(environment);
-        process.ifPresent(runningProcess -> {
-            List<String> processArguments = NodeProcess.arguments(runningProcess);
-            for (int i = processArguments.indexOf(Installation.SERVER) + 1; i < processArguments.size() - 1; i++) {
-                if (processArguments.get(i).equals("--set")) {
-                    arguments.addAll(processArguments.subList(i, i + 2));
-                }
-            }
-            variables.keySet().removeIf(name -> name.startsWith("OMNIRELAY_"));
-            variables.putAll(MachineProbe.environment(runningProcess.pid()));
-        });
-        Map<String, String> settings = settings(node, arguments, variables);
-        if (!settings.isEmpty()) {
-            checkTls(node, arguments, variables);
-        }
-        return new NodeConfig(node, process.orElse(null), settings);
-    }
-
-    private void checkTls(String node, List<String> arguments, Map<String, String> variables) {
+        ProcessHandle process = new NodeProcess(layout, node).find().orElse(null);
+        // Without a process, a member of this name may run from other files than these.
+        Optional<CheckSettingsResponse> answer = process == null ? Optional.empty() : askRunningNode.apply(node);
+        Path file = layout.config(node);
         try {
-            Process process = startServerCommand(arguments, "--check", variables);
-            String output = readOutput(process);
-            ServerCheckFindings.parse(node, output, process.onExit().join().exitValue())
-                    .forEach(this::report);
+            CheckSettingsResponse check = answer.isPresent()
+                    ? answer.get()
+                    : ServerCheckProcess.of(file, process, environment).check();
+            return new NodeConfig(node, process, check.getSettingsMap(), ServerCheckFindings.of(node, file, check));
         } catch (IOException e) {
-            report(Check.TLS.unknown(node, "its configuration could not be checked: " + e.getMessage()));
-        }
-    }
-
-    private static Process startServerCommand(List<String> arguments, String action, Map<String, String> variables)
-            throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(Installation.ofProcess()
-                        .command(
-                                Installation.SERVER,
-                                Stream.concat(arguments.stream(), Stream.of(action))
-                                        .toList(),
-                                List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"),
-                                NO_OPTIONS_VARIABLE,
-                                variables))
-                .redirectErrorStream(true);
-        builder.environment().clear();
-        builder.environment().putAll(variables);
-        Process process = builder.start();
-        process.getOutputStream().close();
-        return process;
-    }
-
-    private static String readOutput(Process process) throws IOException {
-        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    }
-
-    private Map<String, String> settings(String node, List<String> arguments, Map<String, String> variables) {
-        try {
-            Process process = startServerCommand(arguments, "--print-config", variables);
-            String output = readOutput(process);
-            if (process.waitFor() == 0) {
-                return Settings.parse(output);
-            }
-            report(Check.SETTINGS.warning(
-                    node,
-                    output.strip(),
-                    "Correct " + layout.config(node) + ", or the environment variable that the message mentions."));
-        } catch (IOException e) {
-            report(Check.SETTINGS.unknown(node, "its configuration could not be read: " + e.getMessage()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return Map.of();
-    }
-
-    /** Adds a finding under a lock, because nodes are read in parallel. */
-    private void report(Finding finding) {
-        synchronized (findings) {
-            findings.add(finding);
+            Finding failure = Check.SETTINGS.unknown(node, "its configuration could not be read: " + e.getMessage());
+            return new NodeConfig(node, process, Map.of(), List.of(failure));
         }
     }
 }

@@ -3,8 +3,11 @@ package io.meshkit.server.node.reload;
 import io.meshkit.raft.ratis.ChangedAddresses;
 import io.meshkit.server.quorum.members.QuorumMembers;
 import io.meshkit.server.runtime.config.ConfigException;
+import io.meshkit.server.runtime.config.ConfigLoader;
 import io.meshkit.server.runtime.config.ConfigSources;
+import io.meshkit.server.runtime.config.ResolvedSettings;
 import io.meshkit.server.runtime.config.ServerConfig;
+import io.meshkit.v1.CheckSettingsResponse;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.DatagramSocket;
@@ -15,13 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Implements the server's {@code --check} flag. It reports the problems that start-up would find in the settings, the
- * files that they name, the TLS handshakes and the ports, without starting a node.
+ * Implements the server's {@code --check} flag and the RPC {@code CheckSettings}. It reports the problems that start-up
+ * would find in the settings, the files that they name, the TLS handshakes and the ports, without starting a node.
  */
-public final class ConfigCheck {
+public record ConfigCheck(List<String> warnings, List<String> notices) {
     private static final int ANY_FREE_PORT = 0;
-
-    private ConfigCheck() {}
 
     /**
      * Checks the configuration, and prints its warnings and notices if it is usable.
@@ -29,7 +30,35 @@ public final class ConfigCheck {
      * @throws ConfigException with all problems that would prevent a node from starting
      */
     public static void run(ConfigSources sources, Instant now, PrintStream out) throws ConfigException {
-        ValidatedConfig validatedConfig = ValidatedConfig.from(sources, now);
+        ConfigCheck check = of(ValidatedConfig.from(sources, now), now);
+        // Released versions of omnirelay doctor parse this output, so its wording must not change.
+        out.println("The configuration can be used.");
+        check.warnings().forEach(warning -> out.println("  warning: " + warning));
+        check.notices().forEach(notice -> out.println("  note: " + notice));
+    }
+
+    /** Returns what {@code --print-config} and {@code --check} would print. */
+    static CheckSettingsResponse report(ConfigSources sources, Instant now) {
+        CheckSettingsResponse.Builder response = CheckSettingsResponse.newBuilder();
+        try {
+            ResolvedSettings settings = loadSettings(sources);
+            response.putAllSettings(settings.shownValues());
+            ConfigCheck check = of(ValidatedConfig.of(settings, now), now);
+            response.addAllWarnings(check.warnings()).addAllNotes(check.notices());
+        } catch (ConfigException e) {
+            response.addAllProblems(e.problems());
+        }
+        return response.build();
+    }
+
+    /** Loads the settings and validates them against each other, but not against the files or the transport policy. */
+    public static ResolvedSettings loadSettings(ConfigSources sources) throws ConfigException {
+        ResolvedSettings settings = ConfigLoader.load(sources);
+        ServerConfig unused = ServerConfig.of(settings);
+        return settings;
+    }
+
+    private static ConfigCheck of(ValidatedConfig validatedConfig, Instant now) throws ConfigException {
         ServerConfig config = validatedConfig.config();
         FileChecks files = FileChecks.of(config, now);
         List<String> problems = new ArrayList<>(files.problems());
@@ -45,11 +74,9 @@ public final class ConfigCheck {
             problems.addAll(0, changedAddresses);
             throw new ConfigException(problems);
         }
-        // Released versions of omnirelay doctor parse this output, so its wording must not change.
-        out.println("The configuration can be used.");
-        validatedConfig.values().warnings().forEach(warning -> out.println("  warning: " + warning));
-        changedAddresses.forEach(warning -> out.println("  warning: " + warning));
-        notices.forEach(notice -> out.println("  note: " + notice));
+        List<String> warnings = new ArrayList<>(validatedConfig.values().warnings());
+        warnings.addAll(changedAddresses);
+        return new ConfigCheck(warnings, notices);
     }
 
     /** Returns warnings for members whose configured address differs from the one stored in the data directory. */

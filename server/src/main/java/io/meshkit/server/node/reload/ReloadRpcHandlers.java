@@ -5,6 +5,7 @@ import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.runtime.calls.RpcHandlers;
 import io.meshkit.server.runtime.config.ResolvedSettings.Difference;
+import io.meshkit.v1.CheckSettingsRequest;
 import io.meshkit.v1.ListSettingsReloadsRequest;
 import io.meshkit.v1.ListSettingsReloadsResponse;
 import io.meshkit.v1.ReloadSettingsRequest;
@@ -13,7 +14,7 @@ import io.meshkit.v1.SettingChange;
 import io.meshkit.v1.SettingsReload;
 import java.util.List;
 
-/** Handles the operator RPCs that list this node's configuration reloads and trigger an immediate one. Thread-safe. */
+/** Handles the operator RPCs that check or reload this node's configuration, and list its reloads. Thread-safe. */
 public final class ReloadRpcHandlers {
     private final String node;
     private final Reloader reloader;
@@ -26,6 +27,7 @@ public final class ReloadRpcHandlers {
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(ListSettingsReloadsRequest.class, (_, _, _) -> list());
         rpcs.on(ReloadSettingsRequest.class, (_, principal, _) -> reload(principal.name()));
+        rpcs.on(CheckSettingsRequest.class, (_, _, _) -> reloader.check());
     }
 
     private Message list() {

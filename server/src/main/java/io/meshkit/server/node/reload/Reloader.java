@@ -13,6 +13,7 @@ import io.meshkit.server.runtime.config.ResolvedSettings.Difference;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.server.runtime.lifecycle.BackgroundLoop;
 import io.meshkit.server.security.access.DenialRecorder;
+import io.meshkit.v1.CheckSettingsResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -222,6 +223,15 @@ public final class Reloader implements AutoCloseable {
     /** Starts writing applied changes to the audit history. */
     public void startAuditing(String node, DenialRecorder.CommandSubmitter log, Executor executor) {
         recorder = new ReloadRecorder(node, log, executor);
+    }
+
+    /** Checks the files as they are now, without applying them. */
+    CheckSettingsResponse check() {
+        return sources.file() == null
+                ? CheckSettingsResponse.newBuilder()
+                        .addProblems("this registry has no configuration file to check")
+                        .build()
+                : ConfigCheck.report(sources, clock.instant());
     }
 
     /** Returns the recent reloads, newest first. */

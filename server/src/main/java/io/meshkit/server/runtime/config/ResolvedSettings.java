@@ -115,6 +115,14 @@ public final class ResolvedSettings {
         return new ResolvedSettings(directory, merged, other.warnings);
     }
 
+    /** Returns the values that are not empty, by key, with secrets hidden. */
+    public Map<String, String> shownValues() {
+        Map<String, String> shownValues = new TreeMap<>();
+        values.forEach((key, raw) -> shownValues.put(key, shown(key, raw.text())));
+        shownValues.values().removeIf(String::isEmpty);
+        return shownValues;
+    }
+
     /** Formats every value as {@code key: value # origin}, in the order of {@link Settings#ALL}. */
     public String print() {
         StringBuilder out = new StringBuilder();

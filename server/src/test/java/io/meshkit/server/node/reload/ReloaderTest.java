@@ -76,6 +76,39 @@ class ReloaderTest {
     }
 
     @Test
+    void check_readsTheFilesAsTheyAreNow_andAppliesNothing() throws Exception {
+        Files.writeString(environment, "OMNIRELAY_LIMITS_SLOW_REQUEST_MS=7\n");
+        assertThat(reloader.check().getSettingsMap())
+                .containsEntry("limits.slow-request-ms", "7")
+                .doesNotContainValue("");
+        assertThat(reloader.check().getProblemsList()).isEmpty();
+
+        Files.delete(file.resolveSibling("tls/raft.key"));
+        assertThat(reloader.check().getSettingsMap()).isNotEmpty();
+        assertThat(reloader.check().getProblemsList()).anyMatch(problem -> problem.startsWith("tls.raft: "));
+
+        Files.writeString(file, with("limits: {leader-wait-ms: never}"));
+        assertThat(reloader.check().getSettingsMap()).isEmpty();
+        assertThat(reloader.check().getProblemsList())
+                .singleElement()
+                .asString()
+                .contains("'never'");
+
+        assertThat(slowMs.get()).isEqualTo(1_000);
+        assertThat(reloader.history()).isEmpty();
+    }
+
+    @Test
+    void check_hidesSecrets() throws Exception {
+        Files.writeString(
+                file,
+                with("authentication: {jwt: {issuer: 'https://127.0.0.1:1', client-id: cli, client-secret: sesame}}"));
+
+        assertThat(reloader.check().getSettingsMap()).containsEntry("authentication.jwt.client-secret", "(hidden)");
+        assertThat(reloader.check().toString()).doesNotContain("sesame");
+    }
+
+    @Test
     void stillBeingWritten_isNotTried() throws Exception {
         Files.writeString(file, text.substring(0, 40));
         reloader.poll();
