@@ -3,7 +3,7 @@ package io.omnirelay.cli;
 import io.meshkit.v1.BackupHeader;
 import io.omnirelay.cli.mesh.records.SharedVerbs;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.snapshot.BackupWriter;
+import io.omnirelay.internal.backup.BackupWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Method;

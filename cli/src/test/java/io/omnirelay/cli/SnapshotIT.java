@@ -13,7 +13,7 @@ import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchPeersRequest;
-import io.omnirelay.cli.snapshot.BackupWriter;
+import io.omnirelay.internal.backup.BackupWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -30,6 +30,7 @@ class VerbCoverageTest {
     private static final List<String> BY_OPTION = List.of(
             "mesh access end a --yes",
             "mesh audit list --heads",
+            "mesh backup save - --without-tokens",
             "mesh bootstrap revoke-token --batch b --yes",
             "mesh clusters promote a --force --dry-run",
             "mesh peers list --watch",
@@ -102,14 +103,14 @@ class VerbCoverageTest {
                         .map(method -> method.getBareMethodName())
                         .filter(method -> !method.equals("Join") && !method.equals("RenewCertificate"))
 
-                        // A backup asks for these after a watch, which the fake quorum refuses; RecoveryIT needs them.
+                        // Only a backup at feature level 7 asks for these; see ReleasedDataIT.
                         .filter(method -> !method.equals("ListCredentialHashes"))
                         // A config sync that keeps running sends it; see ConfigSyncIT.
                         .filter(method -> !method.equals("ReportConfig"))
-                        .filter(method -> !method.equals("ListPurgedContent"))
                         // The doctor asks only nodes whose processes it finds; see DoctorIT.
                         .filter(method -> !method.equals("CheckSettings"))
                         // What regions ask each other.
+                        .filter(method -> !method.equals("ListPurgedContent"))
                         .filter(method ->
                                 !method.equals("ListSharedCredentials") && !method.equals("ListReleaseReports"))
                         .filter(method ->

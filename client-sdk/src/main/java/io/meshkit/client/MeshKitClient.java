@@ -7,6 +7,7 @@ import io.meshkit.client.CallDispatcher.Caller;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.config.ReportSender;
+import io.meshkit.client.internal.downloads.Download;
 import io.meshkit.client.internal.supervision.Supervisor;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.client.internal.threads.Callbacks;
@@ -39,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -201,6 +203,21 @@ public class MeshKitClient implements AutoCloseable {
     public <Q extends Message, R extends Message> Pages<Q, R> pages(
             MethodDescriptor<Q, R> method, Q request, CallSettings settings) {
         return new Pages<>(this, method, request, settings);
+    }
+
+    /**
+     * Calls an RPC that streams a file, such as SaveBackup, and passes each message to the consumer on this thread. The
+     * call is retried only until the first message has arrived. After that, the deadline applies only to a node that
+     * has stopped responding.
+     *
+     * @throws RegistryException on any failure, after which the file is incomplete
+     */
+    public <Q extends Message, R extends Message> void download(
+            MethodDescriptor<Q, R> method, Q request, CallSettings settings, Consumer<R> consumer) {
+        if (dispatcher.isFake()) {
+            throw TestFakes.notOverridden("download");
+        }
+        Download.run(dispatcher, method, request, settings, consumer);
     }
 
     /**

@@ -67,7 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
 class VerbAccessIT {
     private static final Path PAGE = Path.of("../docs/reference/api.md");
     private static final Pattern ROW =
-            Pattern.compile("\\| `(\\w+\\.\\w+)` \\| .* \\| ([a-z. ]+) \\| (mutation|read|watch|node) \\|");
+            Pattern.compile("\\| `(\\w+\\.\\w+)` \\| .* \\| ([a-z., ]+) \\| (mutation|read|watch|download|node) \\|");
     private static final int SILENCE_S = 2;
     private static final String EVERYBODY = "any authenticated caller";
 
@@ -99,7 +99,7 @@ class VerbAccessIT {
             }
             return Stream.of(values())
                     .filter(other -> other.compareTo(this) <= 0)
-                    .anyMatch(other -> List.of(needed.split(" or ")).contains(other.scope()));
+                    .anyMatch(other -> List.of(needed.split(",? or ")).contains(other.scope()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.meshkit.v1.AuditEntry;
+import io.omnirelay.internal.backup.BackupHeaders;
 import io.omnirelay.internal.secrets.Sha256;
 import io.omnirelay.transport.internal.DeterministicBytes;
 import java.security.MessageDigest;
@@ -14,10 +15,8 @@ import java.security.MessageDigest;
  * Thread-safe.
  */
 public final class AuditChain {
-    private static final int HASH_BYTES = 32;
-
     /** The all-zero hash to which the entry of revision 1 is chained. */
-    public static final ByteString ROOT = ByteString.copyFrom(new byte[HASH_BYTES]);
+    public static final ByteString ROOT = BackupHeaders.CHAIN_ROOT;
 
     private AuditChain() {}
 

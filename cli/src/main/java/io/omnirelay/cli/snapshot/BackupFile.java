@@ -3,6 +3,8 @@ package io.omnirelay.cli.snapshot;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.rows.RecordDigest;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupEnd;
 import io.meshkit.v1.BackupHeader;
@@ -10,6 +12,8 @@ import io.meshkit.v1.CredentialHash;
 import io.meshkit.v1.PurgedContentHash;
 import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.RegistryRecord;
+import io.omnirelay.internal.backup.BackupWriter;
+import io.omnirelay.transport.internal.DeterministicBytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,6 +106,17 @@ public final class BackupFile {
         return REPLACING_RPCS.contains(entry.getVerb());
     }
 
+    /** Adds the record to the digest as the registry stores it. */
+    static void addTo(RecordDigest digest, RegistryRecord record) {
+        if (record.getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET) {
+            digest.add(DeterministicBytes.of(RecordKinds.unwrap(record)));
+        }
+        // Include record kinds of later versions, which arrive as unknown fields.
+        record.getUnknownFields().asMap().values().stream()
+                .flatMap(field -> field.getLengthDelimitedList().stream())
+                .forEach(payload -> digest.add(payload.toByteArray()));
+    }
+
     public Path path() {
         return path;
     }
@@ -112,7 +127,7 @@ public final class BackupFile {
     }
 
     public boolean hasCurrentFormat() {
-        return formatVersion == BackupReader.FORMAT;
+        return formatVersion == BackupWriter.FORMAT;
     }
 
     public BackupHeader header() {
@@ -151,8 +166,8 @@ public final class BackupFile {
     }
 
     /** Returns the digest of the records of an intact file. */
-    RecordDigest recordDigest() {
-        return scan().recordDigest;
+    ByteString recordDigest() {
+        return scan().recordDigest.value();
     }
 
     /** Passes only the audit entries to the consumer. */
@@ -266,7 +281,7 @@ public final class BackupFile {
 
         @Override
         public void record(RegistryRecord record) {
-            recordDigest.add(record);
+            addTo(recordDigest, record);
         }
 
         @Override

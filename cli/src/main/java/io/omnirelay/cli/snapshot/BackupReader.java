@@ -1,5 +1,8 @@
 package io.omnirelay.cli.snapshot;
 
+import static io.omnirelay.internal.backup.BackupWriter.FORMAT;
+import static io.omnirelay.internal.backup.BackupWriter.MAGIC;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -29,11 +32,6 @@ import java.util.zip.ZipException;
  * of all earlier parts.
  */
 final class BackupReader {
-    static final String MAGIC = "MESHKIT BACKUP ";
-
-    /** The format that this version writes. It also reads the earlier one. */
-    static final int FORMAT = 2;
-
     private static final int LINE_BYTES_MAX = 32;
     private static final Pattern MAGIC_LINE = Pattern.compile(MAGIC + "([0-9]{1,9})");
 

@@ -7,6 +7,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.rows.RecordDigest;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.RecordChange;
@@ -147,7 +148,7 @@ public final class RestorePoint {
         ByteString reportedDigest = file.header().getRecordDigest();
         if (!reportedDigest.isEmpty()
                 && file.header().getCounters().getRevision() == revision
-                && !digest().matches(reportedDigest)) {
+                && !digest().equals(reportedDigest)) {
             throw RegistryException.of(
                     ErrorCode.CORRUPTION,
                     "the records of " + file.name()
@@ -157,13 +158,13 @@ public final class RestorePoint {
         }
     }
 
-    RecordDigest digest() {
+    ByteString digest() {
         if (overrides.isEmpty()) {
             return fullBackup.recordDigest();
         }
         RecordDigest digest = new RecordDigest();
-        forEachRecord(digest::add);
-        return digest;
+        forEachRecord(record -> BackupFile.addTo(digest, record));
+        return digest.value();
     }
 
     /** Passes every record to the consumer. */

@@ -97,7 +97,7 @@ public final class RestorePointSelector {
                     "They hold " + folder.describeRestorable() + ". To list them, use: omnirelay mesh backup list DIR");
         }
         RestorePoint firstPoint = points.getFirst();
-        if (points.stream().skip(1).anyMatch(other -> !other.digest().matches(firstPoint.digest()))) {
+        if (points.stream().skip(1).anyMatch(other -> !other.digest().equals(firstPoint.digest()))) {
             throw RegistryException.invalid(
                     "revision " + revision + " is ambiguous: it has different records in the backup histories "
                             + points.stream().map(point -> point.history().id()).collect(Collectors.joining(", ")),

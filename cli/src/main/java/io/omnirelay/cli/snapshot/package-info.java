@@ -1,5 +1,5 @@
 /**
- * The backup file format: writing and verifying files, and determining what they can restore. It makes no calls to a
+ * The backup file format: reading and verifying files, and determining what they can restore. It makes no calls to a
  * registry.
  */
 @NullMarked

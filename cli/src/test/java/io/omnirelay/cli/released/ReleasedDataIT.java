@@ -85,7 +85,16 @@ class ReleasedDataIT {
                 assertTokenOfThen(release, quorum, client);
             }
 
+            // The command makes the first backup itself, and a node makes the later ones.
+            String backups = scratch.resolve("backups") + "/";
+            quorum.ok("mesh", "backup", "save", backups);
             quorum.ok("quorum", "upgrade", "finalize", "--yes");
+            assertThat(quorum.ok("mesh", "backup", "save", backups)).contains("-more.backup");
+            assertThat(quorum.ok("mesh", "backup", "save", backups, "--full-every", "1ms"))
+                    .contains("-full.backup");
+            assertThat(quorum.ok("mesh", "backup", "verify", backups).lines())
+                    .hasSize(3)
+                    .allMatch(line -> line.endsWith("match the content hash"));
             assertThat(quorum.ok("quorum", "status")).contains("\nfeature level " + FeatureLevel.NEWEST + "\n");
 
             List<String> before = List.of(

@@ -7,6 +7,7 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RegistryRecord;
+import io.omnirelay.internal.backup.BackupWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ class BackupFileTest {
             writer.addRecord(RegistryRecord.newBuilder()
                     .setPeer(Peer.newBuilder().setId(peer))
                     .build());
-            writer.addAuditEntry(AuditEntry.newBuilder().setRevision(1).build());
+            writer.addAuditEntry(AuditEntry.newBuilder().setRevision(1).build().toByteArray());
             writer.end();
         }
     }

@@ -9,6 +9,7 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RegistryRecord;
+import io.omnirelay.internal.backup.BackupWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.zip.GZIPOutputStream;
 /** Backup files. One target compresses its input, because a changed byte rarely keeps gzip data valid. */
 public final class BackupFuzzTest extends FuzzTargets {
 
-    private static final byte[] FIRST_LINE = (BackupReader.MAGIC + BackupReader.FORMAT + "\n").getBytes(UTF_8);
+    private static final byte[] FIRST_LINE = (BackupWriter.MAGIC + BackupWriter.FORMAT + "\n").getBytes(UTF_8);
 
     private static void read(Path file) {
         BackupFile.open(file).readEntries(entry -> {});
@@ -45,7 +46,7 @@ public final class BackupFuzzTest extends FuzzTargets {
         writer.addRecord(RegistryRecord.newBuilder()
                 .setPeer(Peer.newBuilder().setId("a"))
                 .build());
-        writer.addAuditEntry(AuditEntry.newBuilder().setRevision(1).build());
+        writer.addAuditEntry(AuditEntry.newBuilder().setRevision(1).build().toByteArray());
         writer.end();
         byte[] backup = out.toByteArray();
         byte[] content =

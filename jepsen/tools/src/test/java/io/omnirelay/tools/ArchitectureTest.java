@@ -90,6 +90,9 @@ class ArchitectureTest {
             new Layer("io.omnirelay.internal.files"),
             new Layer("io.omnirelay.internal.secrets"),
             new Layer("io.omnirelay.internal.https"),
+            new Layer(
+                    "io.omnirelay.internal.backup",
+                    contract().or(resideInAnyPackage("io.omnirelay.internal.secrets", "io.omnirelay.pki"))),
             new Layer("io.omnirelay.internal.config", contract().or(resideInAPackage(FormatRules.PACKAGE))),
             new Layer(
                     "io.omnirelay.pki",

@@ -141,6 +141,7 @@ public record AccessReview(RpcRule rule, Message requestPrototype, Descriptor re
     private boolean acceptsLimitedBindings() {
         return switch (rule.kind()) {
             case VERB_KIND_NODE -> rule.needsPerRecordCheck();
+            case VERB_KIND_DOWNLOAD -> false;
             case VERB_KIND_MUTATION ->
                 CommandHandlers.forRequest(requestPrototype).allowsLimitedBindings();
             case VERB_KIND_READ, VERB_KIND_WATCH, VERB_KIND_UNSPECIFIED, UNRECOGNIZED -> true;

@@ -1,12 +1,12 @@
 package io.meshkit.domain;
 
-import com.google.protobuf.ByteString;
 import io.meshkit.domain.access.CredentialHashes;
 import io.meshkit.domain.bootstrap.LostRenewals;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RecordDigest;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.Cursor;
@@ -16,7 +16,6 @@ import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
 import io.meshkit.v1.ListCredentialHashesRequest;
 import io.meshkit.v1.ListCredentialHashesResponse;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -29,7 +28,6 @@ import java.util.List;
  */
 public final class StateQueries {
     private static final int HASHES_PER_PAGE = 5_000;
-    private static final int DIGEST_BYTES = 32;
 
     private StateQueries() {}
 
@@ -41,20 +39,19 @@ public final class StateQueries {
     }
 
     /**
-     * Computes two digests of all records: a content hash over the keys and rows in order, and a record digest, the sum
-     * of the rows' hashes modulo 2^256, which a client can compute from the records in any order.
+     * Computes two digests of all records: a content hash over the keys and rows in order, and a {@link RecordDigest},
+     * which a client can compute from the records in any order.
      */
     private static QueryResult getStateHash(StoreView view, GetStateHashRequest request, Check check) {
         MessageDigest digest = Bytes.sha256();
-        MessageDigest rowDigest = Bytes.sha256();
-        BigInteger rowHashSum = BigInteger.ZERO;
+        RecordDigest recordDigest = new RecordDigest();
         long recordCount = 0;
         try (Cursor cursor = view.scan(Tables.RECORDS, Keys.EMPTY, null)) {
             while (cursor.next()) {
                 updateWithLength(digest, cursor.key());
                 byte[] row = cursor.value();
                 updateWithLength(digest, row);
-                rowHashSum = rowHashSum.add(new BigInteger(1, rowDigest.digest(row)));
+                recordDigest.add(row);
                 recordCount++;
             }
         }
@@ -62,15 +59,9 @@ public final class StateQueries {
                 .setChainHash(HexFormat.of().formatHex(StateMeta.chainHash(view)))
                 .setContentHash(HexFormat.of().formatHex(digest.digest()))
                 .setRecords(recordCount)
-                .setRecordDigest(lowBytes(rowHashSum))
+                .setRecordDigest(recordDigest.value())
                 .setCounters(StateRows.issuedCounters(view))
                 .build());
-    }
-
-    private static ByteString lowBytes(BigInteger rowHashSum) {
-        // Setting a higher bit makes toByteArray keep the leading zeros of the low 32 bytes.
-        byte[] bytes = rowHashSum.setBit(DIGEST_BYTES * Byte.SIZE).toByteArray();
-        return ByteString.copyFrom(bytes, bytes.length - DIGEST_BYTES, DIGEST_BYTES);
     }
 
     private static QueryResult listCredentialHashes(StoreView view, ListCredentialHashesRequest request, Check check) {

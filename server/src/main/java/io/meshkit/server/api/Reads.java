@@ -112,7 +112,7 @@ public final class Reads {
     }
 
     /** Like {@link #readAtLevel}, for a reader that may read much. It may be run again, in a slower queue. */
-    <T> T readMetered(ReadOptions options, Deadline deadline, Reader<T> reader) {
+    public <T> T readMetered(ReadOptions options, Deadline deadline, Reader<T> reader) {
         while (true) {
             try {
                 return readAtLevel(

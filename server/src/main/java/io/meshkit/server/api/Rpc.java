@@ -19,7 +19,7 @@ import java.util.Optional;
  * Describes one RPC of the API (called a verb in field names and audit entries): its gRPC method, and the rule from its
  * protobuf options. The server derives routing and authorization from it.
  *
- * @param rule the required access scope, and the RPC's kind: mutation, read, watch or node
+ * @param rule the required access scope, and the RPC's kind: mutation, read, watch, download or node
  * @param responsePrototype the default instance of the response type
  */
 public record Rpc(MethodDescriptor<Message, Message> method, VerbRule rule, Message responsePrototype) {
@@ -38,8 +38,8 @@ public record Rpc(MethodDescriptor<Message, Message> method, VerbRule rule, Mess
         if (rule.getScope() == Scope.SCOPE_UNSPECIFIED || rule.getKind() == VerbKind.VERB_KIND_UNSPECIFIED) {
             throw new IllegalStateException(method.getFullMethodName() + " has no rule with a scope and a kind");
         }
-        MethodType expectedType =
-                rule.getKind() == VerbKind.VERB_KIND_WATCH ? MethodType.SERVER_STREAMING : MethodType.UNARY;
+        boolean isStream = rule.getKind() == VerbKind.VERB_KIND_WATCH || rule.getKind() == VerbKind.VERB_KIND_DOWNLOAD;
+        MethodType expectedType = isStream ? MethodType.SERVER_STREAMING : MethodType.UNARY;
         if (method.getType() != expectedType) {
             throw new IllegalStateException(
                     method.getFullMethodName() + " is not " + expectedType + ", as its kind demands");

@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Builds the gRPC service definitions of the client API. Each RPC is routed by the kind that its protobuf options
- * declare: to the generic mutation path, the generic read path, the watch implementation, or a handler of its own (kind
- * NODE). Nothing here is specific to one RPC.
+ * declare: to the generic mutation path, the generic read path, the watch implementation, or a handler of its own (kinds
+ * NODE and DOWNLOAD). Nothing here is specific to one RPC.
  *
  * <p>The transport gives each call a virtual thread, so handlers may block.
  */
@@ -88,7 +88,9 @@ public final class ServiceBinder {
     }
 
     private ServerCallHandler<Message, Message> callHandler(Rpc rpc) {
-        return unary(rpc, handler(rpc));
+        return rpc.kind() == VerbKind.VERB_KIND_DOWNLOAD
+                ? DownloadCall.handler(rpc, rpcs.downloadOf(rpc.requestPrototype()))
+                : unary(rpc, handler(rpc));
     }
 
     /** Wraps a handler as a unary gRPC method, with validation, a deadline and error mapping. */
@@ -127,9 +129,8 @@ public final class ServiceBinder {
                 check(rpcs.hasHandler(request), rpc, "a handler in RpcHandlers");
                 yield rpcs::handle;
             }
-            case VERB_KIND_WATCH ->
-                throw new IllegalStateException(
-                        rpc.name() + " is a watch in a service that also has other kinds of" + " RPC");
+            case VERB_KIND_WATCH, VERB_KIND_DOWNLOAD ->
+                throw new IllegalStateException(rpc.name() + " is a stream, and cannot be served as a unary RPC");
             case VERB_KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException(rpc.name() + " has no kind");
         };
     }
@@ -157,19 +158,24 @@ public final class ServiceBinder {
             }
             response = handle(handler, request, deadline);
         } catch (RuntimeException e) {
-            var error = Waits.asRegistryException(e);
-            if (error.getCause() != null) {
-                LOG.error(
-                        "RPC {} failed: {}. The client received this error. If this repeats,"
-                                + " check the cause below, and run: omnirelay doctor",
-                        rpc.name(),
-                        error.getMessage(),
-                        error);
-            }
-            observer.onError(Errors.toGrpc(error));
+            fail(rpc, observer, e);
             return;
         }
         observer.onNext(response);
         observer.onCompleted();
+    }
+
+    /** Ends the call with the failure, and logs it if it is unexpected. */
+    static void fail(Rpc rpc, StreamObserver<Message> observer, Throwable failure) {
+        var error = Waits.asRegistryException(failure);
+        if (error.getCause() != null) {
+            LOG.error(
+                    "RPC {} failed: {}. The client received this error. If this repeats,"
+                            + " check the cause below, and run: omnirelay doctor",
+                    rpc.name(),
+                    error.getMessage(),
+                    error);
+        }
+        observer.onError(Errors.toGrpc(error));
     }
 }

@@ -8,6 +8,7 @@ import io.meshkit.server.api.Previews;
 import io.meshkit.server.api.ServiceBinder;
 import io.meshkit.server.api.SimulationRpcHandlers;
 import io.meshkit.server.api.StatusRpcHandlers;
+import io.meshkit.server.api.backup.Backups;
 import io.meshkit.server.api.compat.ControlServices;
 import io.meshkit.server.api.policy.TransportReports;
 import io.meshkit.server.api.watch.WatchHub;
@@ -44,6 +45,7 @@ final class RecordFeature {
         AccessState access = context.clientState.access();
         new ApprovalRpcHandlers(context.reads, mutations, RegistryState.machine(), access).addTo(context.rpcs);
         new Previews(context.replica, access).addTo(context.rpcs);
+        new Backups(context.reads, node.clusterId(), node.clock(), timeoutMs).addTo(context.rpcs);
         ServiceBinder services = new ServiceBinder(mutations, context.reads, context.rpcs, watches::bind, timeoutMs);
         // The older OmniRelay control API, which translates its calls to the handlers above.
         ControlServices legacyServices = new ControlServices(

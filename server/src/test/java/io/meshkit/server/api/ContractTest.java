@@ -14,6 +14,7 @@ import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.watch.WatchFilter;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
+import io.meshkit.server.api.backup.Backups;
 import io.meshkit.server.api.watch.WatchLimits;
 import io.meshkit.server.api.watch.WatchRpcHandlers;
 import io.meshkit.server.discovery.ServiceStatuses;
@@ -84,6 +85,8 @@ class ContractTest {
                 }
             }
             case VERB_KIND_NODE -> assertThat(nodeVerbs().hasHandler(request)).isTrue();
+            case VERB_KIND_DOWNLOAD ->
+                assertThat(nodeVerbs().downloadOf(request)).isNotNull();
             case VERB_KIND_WATCH -> {
                 Check check = new Check();
                 assertThat(WatchFilter.of(request, check)).isNotNull();
@@ -114,6 +117,7 @@ class ContractTest {
         new AuthorityRpcHandlers(null, null, null, null).addTo(all);
         new ServiceStatuses("n", null, null, null, null, null).addTo(all);
         new ReportHandlers(null, null, null, null, null, null, null, null).addTo(all);
+        new Backups(null, "", null, null).addTo(all);
         return all;
     }
 

@@ -29,6 +29,8 @@ class VerbTableTest {
             "the nodes of other regions",
             "ListReleaseReports",
             "the nodes of other regions",
+            "SaveBackup",
+            "mesh.admin, or mesh.read without tokens",
             "ListPurgedContent",
             "mesh.admin or the nodes of other regions");
 

@@ -187,7 +187,7 @@ final class CarelessClient implements AutoCloseable {
         if (!route.body().isEmpty()) {
             headers.put("content-type", "application/x-protobuf");
         }
-        headers.put("accept", episode.method().isServerStreaming() ? "text/event-stream" : "application/json");
+        headers.put("accept", episode.method().isServerStreaming() ? "*/*" : "application/json");
         repeat(connection, episode, headers, bytes.length == 0 ? List.of() : List.of(bytes), calls);
     }
 

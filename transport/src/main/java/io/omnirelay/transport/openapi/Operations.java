@@ -71,7 +71,7 @@ final class Operations {
         if (!endpoint.http().body().isEmpty()) {
             operation.put("requestBody", requestBody(endpoint, pathNames));
         }
-        Mapping responses = Mapping.of("200", response(rpc));
+        Mapping responses = Mapping.of("200", endpoint.http().fileField() == null ? response(rpc) : fileResponse());
         if (isConditionalGet(endpoint)) {
             hasConditionalGet = true;
             responses.put(ConditionalGetComponents.STATUS, ConditionalGetComponents.responseReference());
@@ -170,6 +170,12 @@ final class Operations {
             content.put(MERGE_PATCH, Mapping.of("schema", schemas.valueSchema(field)));
         }
         return body.with("content", content).with("required", true);
+    }
+
+    private static Mapping fileResponse() {
+        Mapping file = Mapping.of("type", "string").with("format", "binary");
+        return Mapping.of("description", "The file. A failure after its first bytes aborts the response.")
+                .with("content", Mapping.of("application/octet-stream", Mapping.of("schema", file)));
     }
 
     private Mapping response(MethodDescriptor rpc) {

@@ -14,6 +14,7 @@ final class MediaTypes {
     static final String MERGE_PATCH = "application/merge-patch+json";
     static final String PROTOBUF = "application/x-protobuf";
     static final String EVENT_STREAM = "text/event-stream";
+    static final String OCTET_STREAM = "application/octet-stream";
 
     private MediaTypes() {}
 
@@ -49,9 +50,9 @@ final class MediaTypes {
         return protobuf > json ? Encoding.PROTOBUF : Encoding.JSON;
     }
 
-    /** Returns true if the client accepts server-sent events. */
-    static boolean acceptsEvents(List<String> accept) {
-        return accept.isEmpty() || quality(accept, EVENT_STREAM) > 0;
+    /** Returns true if the client accepts the media type. */
+    static boolean accepts(List<String> accept, String type) {
+        return accept.isEmpty() || quality(accept, type) > 0;
     }
 
     /** Returns the quality ({@code q}) of the most specific Accept range that covers the type, or 0 if none does. */

@@ -1,5 +1,6 @@
 package io.omnirelay.transport.rest;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -229,13 +230,16 @@ public final class RestDispatcher implements ExchangeHandler {
             return;
         }
         List<String> accept = head.headers().getAll(HttpHeaderNames.ACCEPT);
+        boolean isFile = binding.http().fileField() != null;
+        String streamType = isFile ? MediaTypes.OCTET_STREAM : MediaTypes.EVENT_STREAM;
+        // The transport policy knows only two encodings for an RPC, and a file counts as the binary one.
+        Encoding streamEncoding = isFile ? Encoding.PROTOBUF : Encoding.JSON;
         Encoding responseEncoding = binding.isServerStreaming()
-                ? (MediaTypes.acceptsEvents(accept) ? Encoding.JSON : null)
+                ? (MediaTypes.accepts(accept, streamType) ? streamEncoding : null)
                 : MediaTypes.responseEncoding(accept);
         if (responseEncoding == null) {
-            String supportedTypes = binding.isServerStreaming()
-                    ? MediaTypes.EVENT_STREAM
-                    : MediaTypes.JSON + " or " + MediaTypes.PROTOBUF;
+            String supportedTypes =
+                    binding.isServerStreaming() ? streamType : MediaTypes.JSON + " or " + MediaTypes.PROTOBUF;
             reject(
                     exchange,
                     Problem.of(
@@ -270,9 +274,6 @@ public final class RestDispatcher implements ExchangeHandler {
         }
         String name = method.getMethodDescriptor().getFullMethodName();
         RestExchange restExchange = newRestExchange(exchange, responseEncoding, name);
-        RestReply reply = binding.isServerStreaming()
-                ? new EventStreamReply(restExchange)
-                : new UnaryReply(binding, restExchange);
         RestCall<Q, R> call = new RestCall<>(
                 binding,
                 method,
@@ -280,10 +281,18 @@ public final class RestDispatcher implements ExchangeHandler {
                 variables,
                 bodyEncoding,
                 restExchange.negotiated(),
-                reply,
+                reply(binding, restExchange),
                 timeout,
                 executor);
         call.begin();
+    }
+
+    private static RestReply reply(HttpRuleBinding binding, RestExchange restExchange) {
+        FieldDescriptor fileField = binding.http().fileField();
+        if (fileField != null) {
+            return new FileReply(fileField, restExchange);
+        }
+        return binding.isServerStreaming() ? new EventStreamReply(restExchange) : new UnaryReply(binding, restExchange);
     }
 
     /** Returns the request's timeout. A stream has none unless the client sets one. */

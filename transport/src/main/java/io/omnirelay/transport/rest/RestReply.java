@@ -6,8 +6,9 @@ import io.meshkit.api.RegistryException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a service's output as the HTTP response of a REST call: a single body for a unary RPC, or server-sent events
- * for a streaming one. Each call ends with exactly one of {@link #succeed}, {@link #fail} and {@link #onDisconnect}.
+ * Writes a service's output as the HTTP response of a REST call: a single body for a unary RPC, and server-sent events
+ * or a file for a streaming one. Each call ends with exactly one of {@link #succeed}, {@link #fail} and
+ * {@link #onDisconnect}.
  */
 interface RestReply {
     void writeHeaders(Metadata headers);

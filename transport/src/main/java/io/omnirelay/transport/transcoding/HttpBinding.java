@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param variables the fields set from the path, in its order
  * @param bodyField the message field set from the body; null if the body is the whole request or absent
  * @param queryFields the fields that can be set from the query
+ * @param fileField the bytes field of a streamed response whose values make up the response's body; null if the
+ *     response consists of messages
  */
 public record HttpBinding(
         String method,
@@ -27,7 +29,8 @@ public record HttpBinding(
         String body,
         List<FieldPath> variables,
         @Nullable FieldPath bodyField,
-        List<FieldPath> queryFields) {
+        List<FieldPath> queryFields,
+        @Nullable FieldDescriptor fileField) {
     private static final String WHOLE_REQUEST = "*";
 
     /**
@@ -46,10 +49,6 @@ public record HttpBinding(
     }
 
     private static HttpBinding of(MethodDescriptor rpc, HttpRule rule) {
-        if (!rule.getResponseBody().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "response_body is not supported in the HTTP rule of " + rpc.getFullName());
-        }
         PathTemplate path = PathTemplate.parse(
                 switch (rule.getPatternCase()) {
                     case GET -> rule.getGet();
@@ -76,7 +75,20 @@ public record HttpBinding(
                 rule.getBody(),
                 variables,
                 bodyField,
-                isWholeRequest ? List.of() : MappedFields.ofQuery(request, boundPaths));
+                isWholeRequest ? List.of() : MappedFields.ofQuery(request, boundPaths),
+                rule.getResponseBody().isEmpty() ? null : fileField(rpc, rule.getResponseBody()));
+    }
+
+    private static FieldDescriptor fileField(MethodDescriptor rpc, String name) {
+        FieldDescriptor field = rpc.getOutputType().findFieldByName(name);
+        if (!rpc.isServerStreaming()
+                || field == null
+                || field.isRepeated()
+                || field.getType() != FieldDescriptor.Type.BYTES) {
+            throw new IllegalArgumentException(
+                    "response_body must be a bytes field of a stream in the HTTP rule of " + rpc.getFullName());
+        }
+        return field;
     }
 
     private static FieldPath bodyField(Descriptor request, String name) {

@@ -135,7 +135,7 @@ class OpenApiContractTest {
         operations((path, operation) -> {
             assertThat(operation.get("x-required-scope"))
                     .isIn("mesh.observe", "mesh.read", "mesh.operate", "mesh.admin");
-            assertThat(operation.get("x-verb-kind")).isIn("read", "mutation", "node", "watch");
+            assertThat(operation.get("x-verb-kind")).isIn("read", "mutation", "node", "watch", "download");
             assertThat(at(operation, "responses", "default", "$ref")).isEqualTo("#/components/responses/Problem");
             Object tag = list(operation.get("tags")).get(0);
             assertThat(list(tags)).anySatisfy(known -> {

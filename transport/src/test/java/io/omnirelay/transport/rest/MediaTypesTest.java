@@ -34,7 +34,7 @@ class MediaTypesTest {
     void accepted_nothingSaid_isJson() {
         assertThat(MediaTypes.responseEncoding(List.of())).isEqualTo(Encoding.JSON);
         assertThat(MediaTypes.requestEncoding(null)).isEqualTo(Encoding.JSON);
-        assertThat(MediaTypes.acceptsEvents(List.of())).isTrue();
+        assertThat(MediaTypes.accepts(List.of(), MediaTypes.EVENT_STREAM)).isTrue();
     }
 
     @ParameterizedTest

@@ -19,7 +19,7 @@ public final class RestFuzzTest extends FuzzTargets {
         MediaTypes.requestEncoding(value);
 
         MediaTypes.responseEncoding(List.of(value));
-        MediaTypes.acceptsEvents(List.of(value));
+        MediaTypes.accepts(List.of(value), MediaTypes.EVENT_STREAM);
         Compression.acceptsGzip(List.of(value));
         EntityTags.stripVariants(value);
         HttpHeaders headers = new DefaultHttpHeaders()

@@ -17,6 +17,7 @@ import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.backup.AccessChanges;
 import io.omnirelay.cli.ops.backup.BackupRestorer;
 import io.omnirelay.cli.ops.backup.BackupSaver;
+import io.omnirelay.cli.ops.backup.ConnectionLostException;
 import io.omnirelay.cli.ops.backup.PurgeCheck;
 import io.omnirelay.cli.ops.backup.RecordScan;
 import io.omnirelay.cli.output.FileKind;
@@ -138,7 +139,7 @@ public final class BackupRestoreCommand implements Callable<Integer> {
                         .requiringSupportedQuorum()) {
             RestorePoint point = pointFlags.select(folder, session, mesh.streams());
             restore(session, point, LaterPurges.find(source, folder, point));
-        } catch (RecordScan.ConnectionLostException e) {
+        } catch (ConnectionLostException e) {
             throw e.reason();
         }
         return 0;

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.audit;
 
+import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -7,6 +8,7 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.CountAuditRequest;
 import io.meshkit.v1.CountAuditResponse;
+import io.meshkit.v1.GetAuditEntryRequest;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.PageRequest;
@@ -15,6 +17,8 @@ import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.RevisionRange;
 import io.omnirelay.cli.common.Session;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -39,6 +43,25 @@ public final class AuditWalk {
     /** Fetches the number of entries and the revision of the oldest. */
     public CountAuditResponse count() {
         return session.call(AuditServiceGrpc.getCountAuditMethod(), CountAuditRequest.getDefaultInstance());
+    }
+
+    /** Returns the audit chain's hash at the revision, or empty if it is in the future or compacted. */
+    public Optional<ByteString> hashAt(long revision) {
+        try {
+            return Optional.of(session.call(
+                            AuditServiceGrpc.getGetAuditEntryMethod(),
+                            GetAuditEntryRequest.newBuilder()
+                                    .setRevision(revision)
+                                    .build())
+                    .getEntry()
+                    .getHash());
+        } catch (RegistryException e) {
+            if (Set.of(ErrorCode.NOT_FOUND, ErrorCode.COMPACTED, ErrorCode.INVALID_REQUEST)
+                    .contains(e.code())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** Returns the newest revision, or 0 if there are no entries. */

@@ -1,19 +1,21 @@
 package io.omnirelay.cli.ops.backup;
 
-import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.v1.BackupStart;
 import io.meshkit.v1.CountAuditResponse;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.SaveBackupRequest;
 import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.audit.AuditWalk;
-import io.omnirelay.cli.ops.backup.RegistryBackup.Start;
 import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.PendingFile;
+import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupFile;
@@ -22,7 +24,9 @@ import io.omnirelay.cli.snapshot.RestorePointSelector;
 import io.omnirelay.cli.snapshot.SavedHistory;
 import io.omnirelay.internal.files.PlatformFiles.Permissions;
 import io.omnirelay.internal.files.TemporaryFile.Access;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,17 +41,24 @@ import java.util.Optional;
  * <p>In a directory, a <em>history</em> is a series of backups whose audit entries continue each other. A
  * <em>chain</em> is a full backup and the unbroken run of incremental ones after it.
  *
- * <p>A file gets its final name only after its records have been rebuilt and compared with the registry's content hash.
- * Not thread-safe.
+ * <p>A file gets its final name only after its records have been compared with the registry's content hash. The node
+ * does that for a full backup that it makes. Not thread-safe.
  */
 public final class BackupSaver {
     private static final int ATTEMPTS_MAX = 5;
 
+    private enum Kind {
+        FULL,
+        INCREMENTAL
+    }
+
     private final Session session;
     private final Streams streams;
     private final GetQuorumStatusResponse status;
-    private final RegistryBackup backupStreamer;
+    private final AuditWalk audit;
+    private final long bytesPerSecond;
     private final boolean withTokens;
+    private final boolean isMadeByNode;
 
     /**
      * Creates a saver.
@@ -62,7 +73,9 @@ public final class BackupSaver {
         this.streams = streams;
         this.status =
                 session.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
-        this.backupStreamer = new RegistryBackup(session, streams, status.getClusterId(), bytesPerSecond, withTokens);
+        this.audit = new AuditWalk(session);
+        this.bytesPerSecond = Math.max(0, bytesPerSecond);
+        this.isMadeByNode = session.rights().caller().getFeatureLevel() >= FeatureLevel.STREAMED_BACKUPS;
         if (withTokens && !session.rights().mayCallForAllRecords(SnapshotServiceGrpc.getListCredentialHashesMethod())) {
             throw RegistryException.of(
                     ErrorCode.FORBIDDEN,
@@ -75,8 +88,8 @@ public final class BackupSaver {
     /** Writes a full backup to a stream. What has been sent cannot be taken back, so there is only one attempt. */
     public void toStream(PrintStream out) {
         try {
-            backupStreamer.writeFull(out, Start.ofSingleBackup());
-        } catch (RecordScan.ConnectionLostException e) {
+            write(out, BackupStart.getDefaultInstance(), Kind.FULL);
+        } catch (ConnectionLostException e) {
             throw e.reason();
         }
     }
@@ -89,7 +102,7 @@ public final class BackupSaver {
             requireMayReplace(target);
         }
         try (PendingFile pendingFile = PendingFile.forTarget(target)) {
-            writeFull(pendingFile, file.toString(), Start.ofSingleBackup());
+            writeFull(pendingFile, file.toString(), BackupStart.getDefaultInstance());
             publish(pendingFile, target);
             return BackupFile.open(file);
         } catch (IOException e) {
@@ -154,21 +167,26 @@ public final class BackupSaver {
         List<SavedHistory> clusterHistories = folder.histories().stream()
                 .filter(history -> history.clusterId().equals(status.getClusterId()))
                 .toList();
+        BackupStart newHistory =
+                BackupStart.newBuilder().setLastSequence(folder.lastSequence()).build();
         for (SavedHistory history : clusterHistories) {
             Optional<BackupFile> lastBackup = lastIntact(history).filter(this::matchesRegistryAuditLog);
             if (lastBackup.isPresent()) {
                 return continueHistory(
                         history,
                         lastBackup.get(),
-                        Start.after(lastBackup.get(), folder.lastSequence()),
+                        newHistory.toBuilder()
+                                .setHistoryId(history.id())
+                                .setAfterRevision(lastBackup.get().revision())
+                                .setHash(lastBackup.get().endHash())
+                                .build(),
                         pendingFile,
                         name,
                         fullBackupInterval);
             }
         }
         if (!clusterHistories.isEmpty()
-                && backupStreamer.hasCompacted(
-                        clusterHistories.getFirst().newest().revision())) {
+                && clusterHistories.getFirst().newest().revision() <= AuditWalk.revisionBeforeOldest(audit.count())) {
             // The registry has compacted the audit entries that would link this backup to the last one. Keep the
             // history id anyway: if this happened every time, each backup would start its own history, and none would
             // be pruned.
@@ -177,18 +195,16 @@ public final class BackupSaver {
             return writeFull(
                     pendingFile,
                     name,
-                    new Start(
-                            clusterHistories.getFirst().id(),
-                            Start.OLDEST_RETAINED,
-                            ByteString.EMPTY,
-                            folder.lastSequence()));
+                    newHistory.toBuilder()
+                            .setHistoryId(clusterHistories.getFirst().id())
+                            .build());
         }
         if (!folder.histories().isEmpty()) {
             streams.err()
                     .println("note: the registry's audit history does not match any backup in the"
                             + " directory, so this full backup starts a new history");
         }
-        return writeFull(pendingFile, name, Start.ofNewHistory(folder.lastSequence()));
+        return writeFull(pendingFile, name, newHistory);
     }
 
     private Optional<BackupFile> lastIntact(SavedHistory history) {
@@ -205,16 +221,13 @@ public final class BackupSaver {
      * Returns true if the registry's audit log continues the file, i.e. has the same hash at the file's last revision.
      */
     private boolean matchesRegistryAuditLog(BackupFile file) {
-        return backupStreamer
-                .hashAt(file.revision())
-                .filter(file.endHash()::equals)
-                .isPresent();
+        return audit.hashAt(file.revision()).filter(file.endHash()::equals).isPresent();
     }
 
     private BackupFile continueHistory(
             SavedHistory history,
             BackupFile lastBackup,
-            Start start,
+            BackupStart start,
             PendingFile pendingFile,
             String name,
             Duration fullBackupInterval)
@@ -223,14 +236,16 @@ public final class BackupSaver {
         if (chain.isEmpty()) {
             warn(RestorePointSelector.describeProblem(lastBackup) + "; saving a full backup");
             // A file of the chain is missing or damaged. The audit entries that are still retained may fill the gap.
-            return writeFull(pendingFile, name, start.withRevision(Start.OLDEST_RETAINED));
+            return writeFull(
+                    pendingFile,
+                    name,
+                    start.toBuilder().clearAfterRevision().clearHash().build());
         }
         long ageMs = session.clock().nowMs() - chain.getFirst().time().toEpochMilli();
         boolean isFullBackupDue = ageMs < 0 || ageMs >= fullBackupInterval.toMillis() || !lastBackup.hasCurrentFormat();
         if (!isFullBackupDue) {
             try {
-                BackupFile increment = BackupFile.open(
-                        pendingFile.write(Access.OWNER_ONLY, out -> backupStreamer.writeIncrement(out, start)), name);
+                BackupFile increment = write(pendingFile, name, start, Kind.INCREMENTAL);
                 SavedHistory extendedHistory = history.withFile(increment);
                 if (!increment.recordsPurge() && extendedHistory.isRestorable(increment)) {
                     extendedHistory.verify(increment);
@@ -251,34 +266,78 @@ public final class BackupSaver {
         return writeFull(pendingFile, name, start);
     }
 
-    private BackupFile writeFull(PendingFile pendingFile, String name, Start initialStart) throws IOException {
-        Start start = initialStart;
+    private BackupFile writeFull(PendingFile pendingFile, String name, BackupStart initialStart) throws IOException {
+        BackupStart start = initialStart;
         for (int attempt = 1; ; attempt++) {
             try {
-                Start attemptStart = start;
-                BackupFile file = BackupFile.open(
-                        pendingFile.write(Access.OWNER_ONLY, out -> backupStreamer.writeFull(out, attemptStart)), name);
-                if (!file.isIntact()) {
-                    throw file.damage().orElseThrow();
+                BackupFile file = write(pendingFile, name, start, Kind.FULL);
+                if (!isMadeByNode) {
+                    if (!file.isIntact()) {
+                        throw file.damage().orElseThrow();
+                    }
+                    // Verify the file on its own, as a history of one backup.
+                    BackupFolder.singleFileHistory(file).verify(file);
                 }
-                // Verify the file on its own, as a history of one backup.
-                BackupFolder.singleFileHistory(file).verify(file);
                 return file;
-            } catch (RecordScan.ConnectionLostException e) {
-                if (attempt == ATTEMPTS_MAX) {
-                    throw e.reason();
-                }
             } catch (RegistryException e) {
                 if (e.code() != ErrorCode.COMPACTED || attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
                 // Audit entries were compacted while they were being read. Skip another tenth of the oldest entries on
                 // each attempt, to stay ahead of compaction.
-                CountAuditResponse count = new AuditWalk(session).count();
-                start = start.withRevision(
-                        count.getOldestRevision() + count.getEntries() * attempt / (2 * ATTEMPTS_MAX));
+                CountAuditResponse count = audit.count();
+                start = start.toBuilder()
+                        .setAfterRevision(count.getOldestRevision() + count.getEntries() * attempt / (2 * ATTEMPTS_MAX))
+                        .clearHash()
+                        .build();
             }
         }
+    }
+
+    /** Writes the pending file, and starts again if the connection breaks. */
+    private BackupFile write(PendingFile pendingFile, String name, BackupStart start, Kind kind) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return BackupFile.open(pendingFile.write(Access.OWNER_ONLY, out -> write(out, start, kind)), name);
+            } catch (ConnectionLostException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e.reason();
+                }
+            }
+        }
+    }
+
+    private void write(PrintStream destination, BackupStart start, Kind kind) {
+        SaveBackupRequest request = SaveBackupRequest.newBuilder()
+                .setWithoutTokens(!withTokens)
+                .setBytesPerSecond(bytesPerSecond)
+                .setIncremental(kind == Kind.INCREMENTAL)
+                .setStart(start)
+                .build();
+        OutputStream out = failingAtOnce(destination);
+        Progress progress = new Progress(streams);
+        try {
+            if (isMadeByNode) {
+                NodeBackup.write(session, request, out, progress);
+            } else {
+                new ClientBackup(session, status.getClusterId(), request, progress, streams.err()).write(out);
+            }
+        } finally {
+            progress.clear();
+        }
+    }
+
+    /** A PrintStream hides that its disk is full, or that its reader has gone. Its owner reports the cause. */
+    private static OutputStream failingAtOnce(PrintStream destination) {
+        return new FilterOutputStream(destination) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                destination.write(bytes, offset, length);
+                if (destination.checkError()) {
+                    throw new IOException("the backup cannot be written");
+                }
+            }
+        };
     }
 
     private void warn(String text) {

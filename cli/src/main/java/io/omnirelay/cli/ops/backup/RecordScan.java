@@ -25,22 +25,6 @@ import org.jspecify.annotations.Nullable;
 public record RecordScan(Session session, @Nullable String node) {
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Thrown if the connection breaks before all records have arrived. The scan must then be restarted. */
-    public static final class ConnectionLostException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final RegistryException reason;
-
-        ConnectionLostException(RegistryException reason) {
-            super(reason);
-            this.reason = reason;
-        }
-
-        public RegistryException reason() {
-            return reason;
-        }
-    }
-
     /** An open scan of the records at one revision. It can be iterated only once. */
     public record Records(BlockingWatch watch, long revision) implements AutoCloseable {
         /**

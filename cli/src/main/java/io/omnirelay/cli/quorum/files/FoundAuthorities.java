@@ -2,7 +2,7 @@ package io.omnirelay.cli.quorum.files;
 
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.AuthorityRecord.State;
-import io.omnirelay.cli.ops.backup.KnownAuthorities;
+import io.omnirelay.internal.backup.KnownAuthorities;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.QuorumAuthority;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static io.omnirelay.pki.QuorumAuthority.WORKLOADS;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.AuthorityRecord.State;
-import io.omnirelay.cli.ops.backup.KnownAuthorities;
+import io.omnirelay.internal.backup.KnownAuthorities;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;

@@ -11,7 +11,7 @@ import io.meshkit.domain.access.RecordedAuthorities;
 import io.meshkit.testing.Slow;
 import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.AuthorityRecord.State;
-import io.omnirelay.cli.ops.backup.KnownAuthorities;
+import io.omnirelay.internal.backup.KnownAuthorities;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.Credential;
 import io.omnirelay.pki.Fingerprints;

@@ -25,6 +25,9 @@ record Grant(
     /** Whoever may replace a document for all instances at once may also do so gradually. */
     private static final List<String> RELEASE_RPCS = List.of("ReleaseConfig", "PromoteConfig", "AbortConfigRelease");
 
+    /** Whoever may read all records and their history may also get them as a backup. */
+    private static final List<String> BACKUP_READS = List.of("Watch", "ListAudit");
+
     /**
      * Returns true if the grant is unexpired and covers the RPC that the rule describes. Record limits are not checked.
      */
@@ -33,7 +36,8 @@ record Grant(
                 && RpcRule.includes(scope, rule.scope())
                 && (verbs.isEmpty()
                         || verbs.contains(rule.rpcName())
-                        || (RELEASE_RPCS.contains(rule.rpcName()) && verbs.contains("PutConfig")));
+                        || (RELEASE_RPCS.contains(rule.rpcName()) && verbs.contains("PutConfig"))
+                        || (rule.rpcName().equals("SaveBackup") && verbs.containsAll(BACKUP_READS)));
     }
 
     /** Returns a grant to change the same records, if this one allows every way of reading them. */

@@ -180,6 +180,9 @@ public final class FeatureLevel {
     /** A row says that no shard has been deleted, so that new shards need no search for their history. */
     public static final int DELETED_SHARDS = 8;
 
+    /** Every member serves SaveBackup. */
+    public static final int STREAMED_BACKUPS = 8;
+
     /**
      * The lowest level at which this version serves clients. The rules of lower levels only replay old log entries,
      * until the quorum has raised itself to this one.

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param openToAllCallers true if the RPC concerns only the caller, so that every authenticated caller may use it
  */
 public record RpcRule(String rpcName, Scope scope, VerbKind kind, boolean openToAllCallers) {
+    /** The rule for reading the hashes of tokens, which also guards the hashes of purged content. */
+    public static final RpcRule READ_HASHES =
+            new RpcRule("ListCredentialHashes", Scope.SCOPE_ADMIN, VerbKind.VERB_KIND_READ, false);
+
     private static final List<String> NODE_SERVED_RECORD_RPCS = List.of("KeepAlive", "ListLeases");
 
     /** The rules of the mutations that clients may send, by full name of the request message. */

@@ -11,8 +11,6 @@ import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.validation.Times;
-import io.meshkit.options.Scope;
-import io.meshkit.options.VerbKind;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.quorum.disk.DiskGate;
@@ -57,9 +55,6 @@ import java.util.List;
  */
 public record ReplicationRpcHandlers(
         Regions regions, Replica replica, ReadBarrier barrier, DiskGate disk, CredentialSource credentials) {
-
-    private static final RpcRule READ_HASHES =
-            new RpcRule("ListCredentialHashes", Scope.SCOPE_ADMIN, VerbKind.VERB_KIND_READ, false);
 
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(GetReplicationStatusRequest.class, (_, _, deadline) -> status(deadline));
@@ -127,7 +122,7 @@ public record ReplicationRpcHandlers(
     private ListPurgedContentResponse listPurgedContent(
             ListPurgedContentRequest request, Principal principal, Deadline deadline) {
         if (!regions.isNodeOfAnyRegion(principal)
-                && principal.grants().checkAccessToAllRecords(READ_HASHES, regions.nowMs()) != null) {
+                && principal.grants().checkAccessToAllRecords(RpcRule.READ_HASHES, regions.nowMs()) != null) {
             throw RegistryException.of(
                     ErrorCode.FORBIDDEN,
                     "only administrators and the nodes of other regions may read the hashes of purged content",

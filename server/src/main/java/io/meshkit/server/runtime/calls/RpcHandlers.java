@@ -1,6 +1,7 @@
 package io.meshkit.server.runtime.calls;
 
 import com.google.protobuf.Message;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +16,11 @@ public final class RpcHandlers {
         Message handle(Q request, Principal principal, Deadline deadline);
     }
 
+    /** Serves an RPC of the kind DOWNLOAD, on a thread of its own. The call succeeds when it returns. */
+    public interface Download<Q> {
+        void send(Q request, DownloadSink sink) throws IOException;
+    }
+
     /**
      * Does for a mutation what the deterministic state machine cannot. It generates random values and secrets, of which the
      * log may hold only hashes. It also runs checks that differ between releases, and would make the replicas diverge.
@@ -26,10 +32,19 @@ public final class RpcHandlers {
     private static final Preprocessor<Message> UNCHANGED = (request, _) -> new PreprocessedRequest(request);
 
     private final Map<Class<?>, Handler<Message>> handlers = new HashMap<>();
+    private final Map<Class<?>, Download<Message>> downloads = new HashMap<>();
     private final Map<Class<?>, Preprocessor<Message>> preprocessors = new HashMap<>();
 
     public <Q extends Message> void on(Class<Q> type, Handler<Q> handler) {
         handlers.put(type, (request, principal, deadline) -> handler.handle(type.cast(request), principal, deadline));
+    }
+
+    public <Q extends Message> void onDownload(Class<Q> type, Download<Q> download) {
+        downloads.put(type, (request, sink) -> download.send(type.cast(request), sink));
+    }
+
+    public Download<Message> downloadOf(Message request) {
+        return Objects.requireNonNull(downloads.get(request.getClass()), "a download has no handler");
     }
 
     /** Sets the preprocessor of a mutation, in place of an earlier one. */

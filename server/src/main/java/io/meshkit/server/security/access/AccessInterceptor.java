@@ -67,7 +67,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             return Errors.refuse(call, e);
         }
         // Lets a long-lived call check later that its credential is still valid and authorized.
-        Revalidation revalidation = authenticator.revalidation(credentials, rule);
+        Revalidation revalidation = authenticator.revalidation(credentials, headers.get(MESH_SCOPE), rule);
         ServerCall.Listener<Q> listener = Contexts.interceptCall(
                 Context.current().withValues(Principal.KEY, principal, Revalidation.KEY, revalidation),
                 call,

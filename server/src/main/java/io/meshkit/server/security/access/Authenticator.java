@@ -146,8 +146,8 @@ public final class Authenticator {
     }
 
     /** Returns a handle with which an authorized, long-running call can repeat the check. */
-    Revalidation revalidation(PresentedCredentials credentials, RpcRule rule) {
-        return new Revalidation(this, accessState, credentials, rule);
+    Revalidation revalidation(PresentedCredentials credentials, @Nullable String scopeHeader, RpcRule rule) {
+        return new Revalidation(this, accessState, credentials, scopeHeader, rule);
     }
 
     /**
@@ -207,11 +207,12 @@ public final class Authenticator {
         }
         Grants grants = accessState.grants(caller);
         long nowMs = accessState.clock().millis();
-        // An RPC that acts on the node itself has no record against which a restricted grant could be checked later. It
-        // therefore needs a grant that covers all records.
-        ErrorDetail refusal = rule.kind() == VerbKind.VERB_KIND_NODE && !rule.needsPerRecordCheck()
-                ? grants.checkAccessToAllRecords(rule, nowMs)
-                : grants.checkAccess(rule, nowMs);
+        // A download, or an RPC that acts on the node itself, has no record against which a restricted grant could be
+        // checked later. It therefore needs a grant that covers all records.
+        boolean needsAllRecords = rule.kind() == VerbKind.VERB_KIND_DOWNLOAD
+                || (rule.kind() == VerbKind.VERB_KIND_NODE && !rule.needsPerRecordCheck());
+        ErrorDetail refusal =
+                needsAllRecords ? grants.checkAccessToAllRecords(rule, nowMs) : grants.checkAccess(rule, nowMs);
         return new Verdict(grants, refusal, caller.principal(), caller.credentialLabel());
     }
 

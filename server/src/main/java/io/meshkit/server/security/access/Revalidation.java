@@ -9,6 +9,7 @@ import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.rpc.RpcRule;
+import io.meshkit.options.VerbKind;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.HeldRight;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class Revalidation {
     private final Authenticator authenticator;
     private final AccessState access;
     private final PresentedCredentials credentials;
+    private final @Nullable String scopeHeader;
     private final RpcRule rule;
 
     /** Null until the first check: the records may have changed since the call was admitted. */
@@ -51,10 +53,16 @@ public final class Revalidation {
         }
     }
 
-    Revalidation(Authenticator authenticator, AccessState access, PresentedCredentials credentials, RpcRule rule) {
+    Revalidation(
+            Authenticator authenticator,
+            AccessState access,
+            PresentedCredentials credentials,
+            @Nullable String scopeHeader,
+            RpcRule rule) {
         this.authenticator = authenticator;
         this.access = access;
         this.credentials = credentials;
+        this.scopeHeader = scopeHeader;
         this.rule = rule;
     }
 
@@ -94,6 +102,17 @@ public final class Revalidation {
         }
         lastCheck = new CheckResult(revision, nowMs, untilMs, grants, heldRights);
         return previousCheck == null || !heldRights.equals(previousCheck.heldRights());
+    }
+
+    /**
+     * Checks that the caller could now call another RPC on all records, because this call is about to send its data.
+     *
+     * @throws RegistryException FORBIDDEN or UNAUTHENTICATED
+     */
+    public void requireAlso(RpcRule other) {
+        // A download needs a grant for all records.
+        RpcRule asDownload = new RpcRule(other.rpcName(), other.scope(), VerbKind.VERB_KIND_DOWNLOAD, false);
+        authenticator.applyScopeHeader(authenticator.authorize(credentials, asDownload), scopeHeader, other);
     }
 
     /** A long stream outlives many JWTs, and its client resumes it with the next one, so this is not audited. */

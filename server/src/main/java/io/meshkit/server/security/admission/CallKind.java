@@ -25,11 +25,14 @@ public enum CallKind {
     /** A scrape of the metrics. */
     METRICS(Resource.CALLS),
     WATCH(Resource.WATCHES),
+    /** A stream that reads all records, and takes a turn among the scans for each page. */
+    BACKUP(Resource.WATCHES),
     XDS_STREAM(Resource.XDS_STREAMS),
     PROBE_STREAM(Resource.PROBE_STREAMS);
 
     private static final String HEALTH_PREFIX = HealthGrpc.SERVICE_NAME + "/";
     private static final String KEEP_ALIVE_METHOD = "meshkit.v1.LeaseService/KeepAlive";
+    private static final String BACKUP_METHOD = "meshkit.v1.SnapshotService/SaveBackup";
     private static final List<String> LIST_PREFIXES = List.of("/List", "/Diff", "/Review");
     private static final List<String> SCAN_PREFIXES =
             List.of("/Simulate", "/Count", "/Summarize", "/Hash", "/GetStateHash");
@@ -50,6 +53,9 @@ public enum CallKind {
         String name = method.getFullMethodName();
         if (name.startsWith(HEALTH_PREFIX)) {
             return HEALTH;
+        }
+        if (name.equals(BACKUP_METHOD)) {
+            return BACKUP;
         }
         if (!method.getType().serverSendsOneMessage()) {
             return name.startsWith("envoy.") ? XDS_STREAM : name.endsWith("/WatchProbes") ? PROBE_STREAM : WATCH;
@@ -81,6 +87,6 @@ public enum CallKind {
     }
 
     boolean isStream() {
-        return this == WATCH || this == XDS_STREAM || this == PROBE_STREAM;
+        return this == WATCH || this == BACKUP || this == XDS_STREAM || this == PROBE_STREAM;
     }
 }

@@ -88,7 +88,7 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
         return switch (kind) {
             case HEALTH, KEEP_ALIVE, ADMINISTRATION -> Priority.HIGH;
             case SMALL, METRICS -> Priority.NORMAL;
-            case LIST, SCAN, WATCH, XDS_STREAM, PROBE_STREAM -> Priority.LOW;
+            case LIST, SCAN, WATCH, BACKUP, XDS_STREAM, PROBE_STREAM -> Priority.LOW;
         };
     }
 

@@ -90,6 +90,15 @@ public final class Permit implements AutoCloseable {
         stateBytes = bytes;
     }
 
+    /**
+     * Charges memory that the call needs until it ends.
+     *
+     * @throws RegistryException OVERLOADED if the caller's budget does not allow it
+     */
+    public void chargeMemory(long bytes) {
+        charge(Resource.MEMORY, bytes);
+    }
+
     synchronized CompletableFuture<Void> takeTurn(long remainingMs) {
         releaseTurn();
         TurnQueue queue = closed ? null : queue();
@@ -104,7 +113,7 @@ public final class Permit implements AutoCloseable {
         // A call that is normally small queues like a list if this caller recently got a large response from the RPC.
         return switch (readKind) {
             case LIST -> admission.listQueue;
-            case SCAN -> admission.scanQueue;
+            case SCAN, BACKUP -> admission.scanQueue;
             case METRICS -> admission.metricsQueue;
             case SMALL -> account.hadLargeResponse(method, admission.nanoTime.getAsLong()) ? admission.listQueue : null;
             case HEALTH, KEEP_ALIVE, ADMINISTRATION, WATCH, XDS_STREAM, PROBE_STREAM -> null;

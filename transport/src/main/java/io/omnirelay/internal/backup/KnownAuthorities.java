@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.backup;
+package io.omnirelay.internal.backup;
 
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityKind;
