@@ -87,9 +87,9 @@ class QuorumIT {
         cli.ok("mesh", "peers", "cordon", PEER, "--reason", "test", "--ticket", "CHG-1");
         for (String node : List.of("node-1", "node-2", "node-3")) {
             assertThat(cli.ok("mesh", "peers", "get", PEER, "--node", node)).contains("cordoned");
-            // The first entry is the quorum's own: what its access file said at its first start.
+            // The quorum's own first entry, 37 batches, 20 single records and the cordon.
             assertThat(cli.ok("mesh", "audit", "count", "--node", node, "--json"))
-                    .contains("\"entries\": 1206");
+                    .contains("\"entries\": 59");
         }
         growth();
         RunningMetrics.assertMatchTable(data, List.of(basePort, basePort + 10, basePort + 20));
