@@ -113,7 +113,7 @@ final class RecordKindRules {
         return Stream.of(
                 noClasses().that().resideInAPackage("io.omnirelay..").should().haveSimpleName("RecordKind"),
                 noClasses()
-                        .that(resideInAnyPackage("io.omnirelay.cli.file", "io.omnirelay.cli.ops.imports"))
+                        .that(resideInAnyPackage("io.omnirelay.cli.file", "io.omnirelay.cli.ops.plan"))
                         .should()
                         .dependOnClassesThat(
                                 KINDS.or(assignableTo(ClusterState.class)).or(assignableTo(PeerAdminState.class))),

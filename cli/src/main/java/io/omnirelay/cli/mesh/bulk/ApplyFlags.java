@@ -1,8 +1,8 @@
 package io.omnirelay.cli.mesh.bulk;
 
 import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.ops.imports.ApplyOptions;
-import io.omnirelay.cli.ops.imports.Overrides;
+import io.omnirelay.cli.ops.plan.ApplyOptions;
+import io.omnirelay.cli.ops.plan.Overrides;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

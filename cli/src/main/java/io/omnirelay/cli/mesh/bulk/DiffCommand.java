@@ -2,9 +2,9 @@ package io.omnirelay.cli.mesh.bulk;
 
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
-import io.omnirelay.cli.ops.imports.ApplyOptions;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import io.omnirelay.cli.ops.imports.ImportSummary;
+import io.omnirelay.cli.ops.plan.ApplyOptions;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.ImportSummary;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -14,7 +14,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.VisibleReads;
 import io.omnirelay.cli.file.MeshFile;
 import io.omnirelay.cli.mesh.MeshCommand;
-import io.omnirelay.cli.ops.imports.RecordClient;
+import io.omnirelay.cli.ops.plan.RecordClient;
 import io.omnirelay.cli.ops.regions.Regions;
 import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Format;

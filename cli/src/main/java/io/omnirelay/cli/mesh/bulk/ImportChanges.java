@@ -1,9 +1,9 @@
 package io.omnirelay.cli.mesh.bulk;
 
-import io.omnirelay.cli.ops.imports.Difference;
-import io.omnirelay.cli.ops.imports.ImportResult;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import io.omnirelay.cli.ops.imports.WriteRules.Kept;
+import io.omnirelay.cli.ops.plan.Difference;
+import io.omnirelay.cli.ops.plan.ImportResult;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.WriteRules.Kept;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.omnirelay.cli.mesh.bulk;
 
 import io.omnirelay.cli.input.OptionValues;
-import io.omnirelay.cli.ops.imports.Overrides;
-import io.omnirelay.cli.ops.imports.Planner.OnExisting;
+import io.omnirelay.cli.ops.plan.Overrides;
+import io.omnirelay.cli.ops.plan.Planner.OnExisting;
 import java.util.List;
 import picocli.CommandLine.Option;
 

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.mesh.bulk;
 
-import io.omnirelay.cli.ops.imports.ImportResult;
-import io.omnirelay.cli.ops.imports.ImportSummary;
+import io.omnirelay.cli.ops.plan.ImportResult;
+import io.omnirelay.cli.ops.plan.ImportSummary;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Progress;

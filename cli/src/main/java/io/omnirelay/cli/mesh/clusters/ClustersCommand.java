@@ -25,7 +25,7 @@ import io.omnirelay.cli.mesh.RecordFields;
 import io.omnirelay.cli.mesh.Removals;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
-import io.omnirelay.cli.ops.imports.RecordClient;
+import io.omnirelay.cli.ops.plan.RecordClient;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -32,7 +32,7 @@ import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.ops.drain.FleetDrain;
 import io.omnirelay.cli.ops.drain.FleetResume;
 import io.omnirelay.cli.ops.drain.PeerDrain;
-import io.omnirelay.cli.ops.imports.RecordClient;
+import io.omnirelay.cli.ops.plan.RecordClient;
 import io.omnirelay.cli.output.Streams;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.ops.imports.Difference;
+import io.omnirelay.cli.ops.plan.Difference;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Visible;
 import java.util.stream.Collectors;

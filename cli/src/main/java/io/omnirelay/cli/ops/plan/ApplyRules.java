@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -10,7 +10,7 @@ import io.meshkit.v1.Shard;
 import io.omnirelay.cli.adapters.FieldOwners;
 import io.omnirelay.cli.adapters.Owner;
 import io.omnirelay.cli.adapters.RecordAdapter;
-import io.omnirelay.cli.ops.imports.WriteRules.Kept;
+import io.omnirelay.cli.ops.plan.WriteRules.Kept;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

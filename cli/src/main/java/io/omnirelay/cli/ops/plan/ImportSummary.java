@@ -1,9 +1,9 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.file.Records;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;

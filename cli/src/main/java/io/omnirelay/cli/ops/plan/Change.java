@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.rpc.Requests;
@@ -6,8 +6,8 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.Reference;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import io.omnirelay.cli.ops.imports.WriteRules.Kept;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.WriteRules.Kept;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.SimulatedMutation;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.adapters.Reference;
-import io.omnirelay.cli.ops.imports.Change.Step;
+import io.omnirelay.cli.ops.plan.Change.Step;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 /**
  * What {@code mesh apply} may change, and {@code mesh diff} therefore counts as a change.

@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
@@ -9,8 +9,8 @@ import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.file.Spool;
 import io.omnirelay.cli.file.StorableConfig;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
-import io.omnirelay.cli.ops.imports.WriteRules.Kept;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.WriteRules.Kept;
 import io.omnirelay.cli.output.Json;
 import java.util.ArrayList;
 import java.util.List;

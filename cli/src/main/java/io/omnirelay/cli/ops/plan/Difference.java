@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Message;
 import io.omnirelay.cli.output.Json;

@@ -1,9 +1,9 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.adapters.RecordAdapter;
-import io.omnirelay.cli.ops.imports.WriteRules.Kept;
+import io.omnirelay.cli.ops.plan.WriteRules.Kept;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;

@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -9,8 +9,8 @@ import io.meshkit.v1.SimulateMutationsRequest;
 import io.meshkit.v1.SimulateMutationsResponse;
 import io.meshkit.v1.SimulatedMutation;
 import io.omnirelay.cli.adapters.RecordAdapters;
-import io.omnirelay.cli.ops.imports.Change.Step;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.Change.Step;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;

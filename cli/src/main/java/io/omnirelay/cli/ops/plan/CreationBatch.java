@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.rpc.Requests;
@@ -7,8 +7,8 @@ import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.TransactionOperation;
 import io.meshkit.v1.UpsertShardRequest;
-import io.omnirelay.cli.ops.imports.Change.Step;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.Change.Step;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
@@ -10,9 +10,9 @@ import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.adapters.Reference;
-import io.omnirelay.cli.ops.imports.Change.Phase;
-import io.omnirelay.cli.ops.imports.Change.Step;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.Change.Phase;
+import io.omnirelay.cli.ops.plan.Change.Step;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
 import io.omnirelay.internal.secrets.Sha256;
 import io.omnirelay.transport.internal.DeterministicBytes;
 import java.nio.charset.StandardCharsets;

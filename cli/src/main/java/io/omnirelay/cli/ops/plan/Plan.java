@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.catalog.RecordKinds;
@@ -8,8 +8,8 @@ import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.Reference;
 import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.file.Spool;
-import io.omnirelay.cli.ops.imports.Change.Step;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.Change.Step;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

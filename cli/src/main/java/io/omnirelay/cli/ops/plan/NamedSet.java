@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
@@ -11,7 +11,7 @@ import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.adapters.Reference;
 import io.omnirelay.cli.file.Records;
-import io.omnirelay.cli.ops.imports.ImportResult.Outcome;
+import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

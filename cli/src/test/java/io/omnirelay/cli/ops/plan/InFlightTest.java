@@ -1,4 +1,4 @@
-package io.omnirelay.cli.ops.imports;
+package io.omnirelay.cli.ops.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
