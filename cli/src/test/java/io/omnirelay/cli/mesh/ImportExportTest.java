@@ -2,7 +2,6 @@ package io.omnirelay.cli.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.v1.TransactRequest;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import io.meshkit.api.ErrorCode;
@@ -17,6 +16,7 @@ import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.UpsertShardRequest;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.DomainRegistry;
