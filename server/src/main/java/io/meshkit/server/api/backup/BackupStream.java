@@ -215,7 +215,7 @@ final class BackupStream {
     private static RegistryException damaged(String reason) {
         return RegistryException.of(
                 ErrorCode.CORRUPTION,
-                "this node cannot make a backup: " + reason,
+                "this node cannot create a backup: " + reason,
                 "Use another node. To compare the nodes, run: omnirelay quorum hash");
     }
 
