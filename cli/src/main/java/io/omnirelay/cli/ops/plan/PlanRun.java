@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * Carries out a {@link Plan}, with several steps in flight at once. It skips records whose dependencies have failed, and
  * stops when the registry is unavailable. Not thread-safe, except for {@link #stop}.
  *
- * <p>Each request id is derived from the import id and the request. An interrupted run can therefore be repeated with
- * the same id, and applies each change at most once.
+ * <p>Each request id is derived from the import id and the request, so a repeated run does not apply a request twice. It
+ * forms other batches, though, and so creates a record again that someone has deleted meanwhile.
  */
 public final class PlanRun {
     /** Errors that stop the run, because the call was already retried for its whole timeout. */
