@@ -31,10 +31,12 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -195,6 +197,18 @@ class SaveBackupTest {
         assertThat(revisions(parts))
                 .isEqualTo(
                         LongStream.rangeClosed(1, header.getRevision()).boxed().toList());
+    }
+
+    @Test
+    void http10_isRefused_becauseItWouldHideAFailure() throws Exception {
+        int port = registry.files.members().getFirst().https();
+        try (Socket socket = rest.tls().getSocketFactory().createSocket("127.0.0.1", port)) {
+            String request = "GET " + PATH + " HTTP/1.0\r\nAuthorization: Bearer " + ADMIN_TOKEN + "\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains(" 400 ", "Use HTTP/1.1");
+        }
     }
 
     @Test

@@ -81,7 +81,11 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
 
     private void begin(ChannelHandlerContext ctx, HttpRequest request) {
         RequestHead head = new RequestHead(
-                request.method().name(), RequestChecks.originForm(request.uri()), request.headers(), connection);
+                request.method().name(),
+                RequestChecks.originForm(request.uri()),
+                request.headers(),
+                connection,
+                request.protocolVersion().equals(HttpVersion.HTTP_1_0));
         Channel connectionChannel = connection.protocol() == Protocol.HTTP_1_1
                 ? ctx.channel()
                 : ctx.channel().parent();

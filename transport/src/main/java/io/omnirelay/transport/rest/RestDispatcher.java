@@ -231,6 +231,16 @@ public final class RestDispatcher implements ExchangeHandler {
         }
         List<String> accept = head.headers().getAll(HttpHeaderNames.ACCEPT);
         boolean isFile = binding.http().fileField() != null;
+        if (isFile && head.isHttp10()) {
+            reject(
+                    exchange,
+                    Problem.of(
+                            400,
+                            ErrorCode.INVALID_REQUEST,
+                            "HTTP/1.0 cannot show whether a file has arrived completely",
+                            "Use HTTP/1.1 or later, also between a proxy and the node."));
+            return;
+        }
         String streamType = isFile ? MediaTypes.OCTET_STREAM : MediaTypes.EVENT_STREAM;
         // The transport policy knows only two encodings for an RPC, and a file counts as the binary one.
         Encoding streamEncoding = isFile ? Encoding.PROTOBUF : Encoding.JSON;

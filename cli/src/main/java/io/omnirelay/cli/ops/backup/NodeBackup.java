@@ -42,7 +42,10 @@ final class NodeBackup {
                             session.settings(),
                             copy::add);
         } catch (RegistryException e) {
-            throw copy.bytes > 0 && e.code().retryable() && !e.isInterrupt() ? new ConnectionLostException(e) : e;
+            // A token that has expired meanwhile is renewed for the next attempt. A revoked one is refused at its
+            // start.
+            boolean mayPass = e.code().retryable() || e.code() == ErrorCode.FORBIDDEN;
+            throw copy.bytes > 0 && mayPass && !e.isInterrupt() ? new ConnectionLostException(e) : e;
         }
         if (!copy.reportedHash.equals(ByteString.copyFrom(copy.digest.digest()))) {
             throw RegistryException.of(

@@ -95,6 +95,21 @@ class NodeBackupTest {
     }
 
     @Test
+    void tokenThatExpiresMeanwhile_startsAFileAgain() {
+        registry.onStream("SaveBackup", stream -> {
+                    stream.onNext(SaveBackupResponse.newBuilder()
+                            .setData(file.substring(0, 20))
+                            .build());
+                    stream.onError(
+                            Errors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "the token has expired", "")));
+                })
+                .onStream("SaveBackup", ending(file));
+
+        assertThat(save(backups.resolve("a").toString()).exitCode()).isZero();
+        assertThat(backups.resolve("a")).hasBinaryContent(file.toByteArray());
+    }
+
+    @Test
     void pipe_isRetriedOnlyBeforeItsFirstByte() {
         registry.onStream("SaveBackup", failingAfter(ByteString.EMPTY))
                 .onStream("SaveBackup", failingAfter(file.substring(0, 7)))

@@ -1,6 +1,7 @@
 package io.meshkit.server.api.backup;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Queries;
@@ -37,6 +38,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -126,8 +128,10 @@ final class BackupStream {
         while (next != null) {
             P from = next;
             sink.awaitReady(writer.nanosAheadOf(bytesPerSecond));
+            AtomicBoolean hasTurn = new AtomicBoolean();
             try {
                 next = reads.readAtLevel(LOCAL, Deadline.ofCall(timeoutMs.getAsLong()), (view, _) -> {
+                            hasTurn.set(true);
                             try {
                                 return Optional.ofNullable(page.write(view, from));
                             } catch (IOException e) {
@@ -135,6 +139,12 @@ final class BackupStream {
                             }
                         })
                         .orElse(null);
+            } catch (RegistryException e) {
+                // A pipe cannot start again, so a page that was refused its turn asks for another one.
+                if (e.code() != ErrorCode.OVERLOADED || hasTurn.get()) {
+                    throw e;
+                }
+                sink.awaitReady(Durations.toNanos(e.detail().getRetryDelay()));
             } finally {
                 Permit.releaseReadTurn();
             }
