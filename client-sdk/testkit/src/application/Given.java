@@ -7,7 +7,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.Shard;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.opentelemetry.api.OpenTelemetry;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 
 /** What the examples of the docs take for granted. */
 class Given {
@@ -22,7 +22,7 @@ class Given {
     interface Consumers {
         void start(OwnedShard shard);
 
-        CompletionStage<?> finish(OwnedShard shard);
+        CompletableFuture<?> finish(OwnedShard shard);
 
         void stop(OwnedShard shard);
     }
