@@ -3,9 +3,11 @@ package io.meshkit.client.internal.calls;
 import io.grpc.Metadata;
 import io.meshkit.client.DowngradeEvent;
 import io.meshkit.client.Negotiated;
+import io.meshkit.client.ResponseInfo;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.omnirelay.transport.DowngradeHeader;
 import io.omnirelay.transport.NegotiatedTransport;
+import java.time.Duration;
 
 /**
  * Handles the transport-related headers of one call attempt or watch stream. The request tells the node why the client
@@ -37,5 +39,11 @@ public final class TransportHeaders {
 
     public Negotiated negotiated(Route route) {
         return new Negotiated(route.kind(), encoding, route.downgrade());
+    }
+
+    /** Describes a stream that began at {@code startNanos}. Unlike a mutation, it has no request id. */
+    public ResponseInfo streamInfo(NodeChannel node, Route route, int attempts, long startNanos) {
+        return new ResponseInfo(
+                node.node(), negotiated(route), attempts, "", Duration.ofNanos(System.nanoTime() - startNanos));
     }
 }

@@ -17,7 +17,6 @@ import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.client.internal.calls.TransportHeaders;
 import io.meshkit.client.internal.calls.WatchConnections.Reservation;
 import io.meshkit.client.internal.threads.ClientThreads;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -138,14 +137,7 @@ final class DownloadStream<Q, R> extends ClientCall.Listener<R> implements InFli
     /** Returns the node and transport of the attempt, or null if it had no connection. */
     @Nullable
     ResponseInfo info(int attempts) {
-        return route == null
-                ? null
-                : new ResponseInfo(
-                        permit.node().node(),
-                        transport.negotiated(route),
-                        attempts,
-                        "",
-                        Duration.ofNanos(System.nanoTime() - startNanos));
+        return route == null ? null : transport.streamInfo(permit.node(), route, attempts, startNanos);
     }
 
     @Override

@@ -20,7 +20,6 @@ import io.meshkit.client.internal.calls.TransportHeaders;
 import io.meshkit.client.internal.calls.WatchConnections;
 import io.meshkit.v1.WatchResponse;
 import io.omnirelay.transport.internal.Progress;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Queue;
@@ -217,14 +216,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
 
     /** Returns the node and transport of the stream, or null if it has no route yet. */
     synchronized @Nullable ResponseInfo info(int attempts) {
-        return route == null
-                ? null
-                : new ResponseInfo(
-                        permit.node().node(),
-                        transport.negotiated(route),
-                        attempts,
-                        "",
-                        Duration.ofNanos(System.nanoTime() - startNanos));
+        return route == null ? null : transport.streamInfo(permit.node(), route, attempts, startNanos);
     }
 
     @Override
