@@ -100,15 +100,47 @@ class ImportBatchesTest {
     void apply_recordDeletedAfterThePlan_isNotCreatedAgain() {
         afterThePlan(() -> {
             createShard("s-5");
-            registry.answer(DeleteShardRequest.newBuilder()
-                    .setNamespace("ns")
-                    .setShardId("s-5")
-                    .build());
+            deleteShard("s-5");
         });
 
         Cli.Result result = cli.run("mesh", "apply", "-f", file);
 
         assertThat(result.out()).contains("102 created", "1 failed", "would undo a later decision");
+    }
+
+    @Test
+    void import_resumed_createsNoRecordThatWasDeletedMeanwhile() {
+        assertThat(cli.run("mesh", "import", file, "--import-id", "i", "--ticket", "OPS-1")
+                        .exitCode())
+                .isZero();
+        // The first 64 were created in batches, and the others one by one.
+        IntStream.range(5, 70).forEach(i -> deleteShard("s-" + i));
+
+        Cli.Result resumed = cli.run("mesh", "import", file, "--import-id", "i", "--ticket", "OPS-1");
+
+        assertThat(resumed.exitCode()).isZero();
+        assertThat(resumed.out()).startsWith("0 created, 0 changed, 38 unchanged, 65 skipped, 0 failed");
+        assertThat(resumed.err()).contains("are skipped: 65", "without --import-id");
+        assertThat(cli.run("mesh", "shards", "list", "-o", "name").out().lines())
+                .hasSize(5);
+        assertThat(cli.run("mesh", "import", file, "--import-id", "other", "--ticket", "OPS-1")
+                        .out())
+                .startsWith("65 created");
+    }
+
+    @Test
+    void import_resumedInBatches_createsNoRecordThatWasCreatedByItself() {
+        cli.run("mesh", "import", file, "--import-id", "i", "--concurrency", "1");
+        IntStream.range(0, 70).forEach(i -> deleteShard("s-" + i));
+
+        assertThat(cli.run("mesh", "import", file, "--import-id", "i").out()).contains("0 created", "70 skipped");
+    }
+
+    private void deleteShard(String id) {
+        registry.answer(DeleteShardRequest.newBuilder()
+                .setNamespace("ns")
+                .setShardId(id)
+                .build());
     }
 
     private void afterThePlan(Runnable change) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.ParentCommand;
             "",
             "The whole file is validated before anything is sent. A record that exists and differs is",
             "an error, unless --skip-existing or --upsert is set. Repeating an interrupted import with the",
-            "same --import-id applies only the changes that are missing."
+            "same --import-id applies each change at most once."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class ImportCommand implements Callable<Integer> {

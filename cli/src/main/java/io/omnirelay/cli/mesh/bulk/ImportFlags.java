@@ -9,6 +9,7 @@ import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.plan.ApplyOptions;
+import io.omnirelay.cli.ops.plan.ImportId;
 import io.omnirelay.cli.ops.plan.ImportSummary;
 import io.omnirelay.cli.ops.plan.Overrides;
 import io.omnirelay.cli.ops.plan.Planner.OnExisting;
@@ -105,12 +106,12 @@ final class ImportFlags {
             throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "a number from 1 to 1024");
         }
         Streams streams = mesh.streams();
-        String id = importId == null ? UUID.randomUUID().toString() : importId;
+        ImportId id = new ImportId(importId == null ? UUID.randomUUID().toString() : importId, importId != null);
         try (Records records = job.source().get();
                 Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)
                         .requiringSupportedQuorum()) {
             return new ImportJob(session, streams, mesh.global().format(), records, action)
-                    .run(job, options(job.description(), id), id, concurrency);
+                    .run(job, options(job.description(), id.text()), id, concurrency);
         }
     }
 

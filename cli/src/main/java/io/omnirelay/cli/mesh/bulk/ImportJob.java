@@ -15,6 +15,8 @@ import io.omnirelay.cli.mesh.bulk.ImportFlags.Action;
 import io.omnirelay.cli.mesh.services.RoleNotes;
 import io.omnirelay.cli.ops.plan.ApplyOptions;
 import io.omnirelay.cli.ops.plan.ApplyRules;
+import io.omnirelay.cli.ops.plan.EarlierRuns;
+import io.omnirelay.cli.ops.plan.ImportId;
 import io.omnirelay.cli.ops.plan.ImportResult;
 import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
 import io.omnirelay.cli.ops.plan.ImportSummary;
@@ -59,7 +61,7 @@ final class ImportJob {
         this.summary = new ImportSummary(records);
     }
 
-    ImportSummary run(ImportFlags.Job job, MutationOptions options, String id, int concurrency) {
+    ImportSummary run(ImportFlags.Job job, MutationOptions options, ImportId id, int concurrency) {
         RecordClient client = new RecordClient(session, action == Action.DIFF);
         ApplyOptions apply = job.apply();
         NamedSet set = apply == null || !apply.hasSet()
@@ -83,15 +85,22 @@ final class ImportJob {
         if (set != null) {
             set.namesToPrune(RecordAdapters.REBALANCE_POLICY).forEach(balanced::remove);
         }
+        EarlierRuns earlierRuns = new EarlierRuns(client, id, options.getChangeTicket());
         Planner planner = new Planner(
                 client,
                 job.onExisting(),
                 apply == null
                         ? new WriteRules(balanced, job.overrides())
                         : new ApplyRules(apply, balanced, job.overrides()),
-                options.getChangeTicket());
+                options.getChangeTicket(),
+                earlierRuns);
         try (Plan plan = new Plan()) {
             plan.compute(client, planner, records, set, options, concurrency, this::add);
+            if (earlierRuns.deletedCount() > 0) {
+                note("records that were deleted after an earlier run of this import are skipped: "
+                        + earlierRuns.deletedCount()
+                        + ". To create them again, repeat the command without --import-id.");
+            }
             if (set != null) {
                 set.check(plan);
             }
@@ -100,10 +109,10 @@ final class ImportJob {
                 if (client.hasSkippedRights()) {
                     summary.markRightsUnchecked();
                 }
-                report.finish(summary, id, true);
+                report.finish(summary, id.text(), true);
             } else if (apply != null && summary.exitCode() != 0) {
                 summary.addNotTried(plan.size());
-                report.finish(summary, id, false);
+                report.finish(summary, id.text(), false);
                 streams.err().println("Nothing was applied, because a record would be refused.");
                 return summary;
             } else {
@@ -114,7 +123,10 @@ final class ImportJob {
                     }
                 };
                 if (!carryOut(
-                        plan, new PlanRun(client, planner, options, id, concurrency, summary, onResult), set, id)) {
+                        plan,
+                        new PlanRun(client, planner, options, id, concurrency, summary, onResult),
+                        set,
+                        id.text())) {
                     return summary;
                 }
             }

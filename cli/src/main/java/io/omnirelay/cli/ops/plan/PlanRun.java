@@ -3,7 +3,6 @@ package io.omnirelay.cli.ops.plan;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.decisions.LaterDecisions;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.v1.MutationOptions;
@@ -13,15 +12,10 @@ import io.omnirelay.cli.adapters.Reference;
 import io.omnirelay.cli.ops.plan.Change.Phase;
 import io.omnirelay.cli.ops.plan.Change.Step;
 import io.omnirelay.cli.ops.plan.ImportResult.Outcome;
-import io.omnirelay.internal.secrets.Sha256;
-import io.omnirelay.transport.internal.DeterministicBytes;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -37,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Carries out a {@link Plan}, with several steps in flight at once. It skips records whose dependencies have failed, and
  * stops when the registry is unavailable. Not thread-safe, except for {@link #stop}.
  *
- * <p>Each request id is derived from the import id and the request, so a repeated run does not apply a request twice. It
- * forms other batches, though, and so creates a record again that someone has deleted meanwhile.
+ * <p>An interrupted run can be repeated with the same {@link ImportId}, and applies each change at most once.
  */
 public final class PlanRun {
     /** Errors that stop the run, because the call was already retried for its whole timeout. */
@@ -54,7 +47,7 @@ public final class PlanRun {
     private final RecordClient client;
     private final Planner planner;
     private final MutationOptions options;
-    private final String importId;
+    private final ImportId importId;
     private final int concurrency;
     private final ImportSummary summary;
     private final Consumer<ImportResult> onResult;
@@ -74,7 +67,7 @@ public final class PlanRun {
             RecordClient client,
             Planner planner,
             MutationOptions options,
-            String importId,
+            ImportId importId,
             int concurrency,
             ImportSummary summary,
             Consumer<ImportResult> onResult) {
@@ -111,7 +104,7 @@ public final class PlanRun {
     /** Sends the creations that fill a batch, and returns the steps that are left to be sent one by one. */
     private List<Step> createInBatches(List<Step> group) {
         if (Math.min(group.size(), concurrency) < CreationBatch.SIZE
-                || !client.mayTransact(group.getFirst().change().kind())) {
+                || !client.mayBatch(group.getFirst().change().kind())) {
             return group;
         }
         Set<Step> reported = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -234,18 +227,10 @@ public final class PlanRun {
     }
 
     private MutationOptions optionsOf(Message request, String etag, String idSuffix) {
-        MessageDigest digest = Sha256.newDigest();
-        // A change that was decided again for a newer version is another mutation.
-        for (String part : List.of(importId, request.getDescriptorForType().getFullName(), etag)) {
-            digest.update(part.getBytes(StandardCharsets.UTF_8));
-            digest.update((byte) 0);
-        }
-        digest.update(DeterministicBytes.of(request));
         return options.toBuilder()
                 .mergeFrom(Requests.options(request))
                 .setIfMatch(etag)
-                .setRequestId(
-                        LaterDecisions.REQUEST_ID_PREFIX + HexFormat.of().formatHex(digest.digest(), 0, 16) + idSuffix)
+                .setRequestId(importId.requestId(request, etag) + idSuffix)
                 .build();
     }
 

@@ -38,12 +38,19 @@ public final class Planner {
     private final OnExisting onExisting;
     private final WriteRules rules;
     private final String changeTicket;
+    private final EarlierRuns earlierRuns;
 
-    public Planner(RecordClient client, OnExisting onExisting, WriteRules rules, String changeTicket) {
+    public Planner(
+            RecordClient client,
+            OnExisting onExisting,
+            WriteRules rules,
+            String changeTicket,
+            EarlierRuns earlierRuns) {
         this.client = client;
         this.onExisting = onExisting;
         this.rules = rules;
         this.changeTicket = changeTicket;
+        this.earlierRuns = earlierRuns;
     }
 
     WriteRules rules() {
@@ -95,6 +102,9 @@ public final class Planner {
             RecordAdapter kind, String name, Message record, Function<Message, Supplier<Message>> keep) {
         if (!rules.mayCreate(kind, record)) {
             return unchanged(kind, name, Outcome.SKIPPED, rules.skipCreation(record));
+        }
+        if (earlierRuns.wasDeleted(kind, name)) {
+            return unchanged(kind, name, Outcome.SKIPPED, List.of());
         }
         Supplier<Message> file = keep.apply(record);
         Message created = rules.forCreation(record);

@@ -12,7 +12,10 @@ import io.meshkit.api.internal.ListResponses;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.domain.rpc.Requests;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
@@ -114,9 +117,21 @@ public final class RecordClient {
         return call(request.toBuilder().setField(field, options).build());
     }
 
-    /** Returns true if the caller may change at least some records of the kind in a transaction. */
-    boolean mayTransact(RecordAdapter adapter) {
-        return rights.get().mayCall(TransactionServiceGrpc.getTransactMethod(), adapter.kind());
+    /** Returns true if the caller may create records of the kind in batches, and find them as {@link EarlierRuns} does. */
+    boolean mayBatch(RecordAdapter adapter) {
+        return rights.get().mayCall(TransactionServiceGrpc.getTransactMethod(), adapter.kind())
+                && rights.get().mayCallForAllRecords(AuditServiceGrpc.getListAuditHeadsMethod());
+    }
+
+    /** Lists audit entries without their records, fetching them page by page. */
+    Stream<AuditEntry> auditHeads(ListAuditHeadsRequest.Builder request) {
+        return client
+                .pages(
+                        AuditServiceGrpc.getListAuditHeadsMethod(),
+                        request.setPage(PAGE).build(),
+                        settings)
+                .stream()
+                .flatMap(page -> page.getEntriesList().stream());
     }
 
     static SimulatedMutation simulated(Message request) {
