@@ -55,8 +55,9 @@ final class Feed {
      * Appends an entry.
      *
      * @param weight the bytes that it counts for against the limit
+     * @param isWatched if false, it saves the work of finding its topics, and counts as a change of every topic
      */
-    synchronized void add(AuditEntry entry, long weight) {
+    synchronized void add(AuditEntry entry, long weight, boolean isWatched) {
         BufferedItem buffered = new BufferedItem(new FeedItem(entry), weight);
         FeedItem item = buffered.item();
         if (item.revision() <= newestRevision) {
@@ -76,7 +77,11 @@ final class Feed {
             dropOldest();
         }
         // Update the topics first: a thread that sees the new revision must also see its topics.
-        topicRevisions.recordTopics(item);
+        if (isWatched) {
+            topicRevisions.recordTopics(item);
+        } else {
+            topicRevisions.forget(item.revision());
+        }
         newestRevision = item.revision();
     }
 

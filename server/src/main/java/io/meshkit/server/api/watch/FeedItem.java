@@ -37,7 +37,9 @@ final class FeedItem {
     private static final byte[] NO_KEY = new byte[0];
 
     private final AuditEntry entry;
-    private final Set<String> topics;
+    /** Computed on first use, because a node may have no watchers. */
+    private volatile @Nullable Set<String> topics;
+
     private final AtomicReferenceArray<@Nullable CachedMessage> cachedMessages = new AtomicReferenceArray<>(SHARED_MAX);
     private final AtomicInteger cachedMessageCount = new AtomicInteger();
     /** The cached bodies, by {@link EventParts#index}. */
@@ -50,10 +52,6 @@ final class FeedItem {
 
     FeedItem(AuditEntry entry) {
         this.entry = entry;
-        this.topics = new HashSet<>();
-        for (RecordChange change : entry.getChangesList()) {
-            topics.addAll(WatchTopics.of(change));
-        }
     }
 
     long revision() {
@@ -62,13 +60,21 @@ final class FeedItem {
 
     /** Returns the topics of its changes: the keys by which interested watchers are looked up. */
     Set<String> topics() {
-        return topics;
+        Set<String> known = topics;
+        if (known == null) {
+            known = new HashSet<>();
+            for (RecordChange change : entry.getChangesList()) {
+                known.addAll(WatchTopics.of(change));
+            }
+            topics = known;
+        }
+        return known;
     }
 
     /** Returns the message with the changes that match the filter, or null if none does. */
     @Nullable
     EncodedMessage message(WatchFilter filter, byte[] filterHash, PositionTokens tokens, EventParts parts) {
-        if (!filter.mayMatch(topics)) {
+        if (!filter.mayMatch(topics())) {
             return null;
         }
         int cachedCount = Math.min(cachedMessageCount.get(), SHARED_MAX);

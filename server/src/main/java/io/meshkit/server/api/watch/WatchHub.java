@@ -108,7 +108,8 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
                         entry,
                         shouldMeasure
                                 ? Math.max(bytes, MessageSizes.objectOverhead(entry) / Feed.HEAP_PER_BYTE)
-                                : bytes);
+                                : bytes,
+                        hasWatchers);
             }
             if (!hasWatchers) {
                 feed.trim(UNWATCHED_REVISIONS);
