@@ -41,6 +41,9 @@ public final class Dedupe {
     private static final List<String> PRECONDITION_CODES =
             List.of(ErrorCode.REVISION_MISMATCH.name(), ErrorCode.ALREADY_EXISTS.name(), ErrorCode.NOT_FOUND.name());
 
+    /** The number of commands between two sweeps below {@link FeatureLevel#LARGER_SWEEPS}. */
+    private static final int EARLIER_SWEEP_EVERY = 64;
+
     private Dedupe() {}
 
     /**
@@ -285,7 +288,10 @@ public final class Dedupe {
     /** Removes expired rows, oldest first, once enough commands have passed since the last sweep. */
     static void sweep(Overlay overlay, StateCounters counters, int commandCount, DomainLimits limits) {
         counters.commandsSinceDedupeSweep += commandCount;
-        if (counters.commandsSinceDedupeSweep >= DomainLimits.DEDUPE_SWEEP_EVERY) {
+        int interval = counters.featureLevel >= FeatureLevel.LARGER_SWEEPS
+                ? DomainLimits.DEDUPE_SWEEP_EVERY
+                : EARLIER_SWEEP_EVERY;
+        if (counters.commandsSinceDedupeSweep >= interval) {
             int rowsMax = limits.dedupeSweepPerCommand() * counters.commandsSinceDedupeSweep;
             counters.commandsSinceDedupeSweep = 0;
             sweep(overlay, counters, rowsMax);

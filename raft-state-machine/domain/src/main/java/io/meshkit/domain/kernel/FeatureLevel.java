@@ -180,6 +180,9 @@ public final class FeatureLevel {
     /** A row says that no shard has been deleted, so that new shards need no search for their history. */
     public static final int DELETED_SHARDS = 8;
 
+    /** Expired outcomes are removed in fewer and larger sweeps. */
+    public static final int LARGER_SWEEPS = 8;
+
     /** Every member serves SaveBackup. */
     public static final int STREAMED_BACKUPS = 8;
 

@@ -66,9 +66,9 @@ public record DomainLimits(
 
     /**
      * The number of commands between two sweeps, which remove expired outcomes (responses stored for retries). A sweep
-     * seeks in all files of a table, which costs more than a command.
+     * seeks in all files of a table, which costs as much as several commands.
      */
-    public static final int DEDUPE_SWEEP_EVERY = 64;
+    public static final int DEDUPE_SWEEP_EVERY = 512;
 
     private static final long OUTCOME_BYTES_PER_HOUR = 4L << 30;
 
