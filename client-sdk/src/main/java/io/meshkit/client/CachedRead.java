@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.internal.supervision.Loop;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
@@ -72,7 +73,7 @@ final class CachedRead<T> {
                     if (failure == null) {
                         publish(value);
                     } else {
-                        publishFailure(Problems.unwrap(failure));
+                        publishFailure(FutureFailures.unwrap(failure));
                     }
                 })
                 .thenApply(_ -> Loop.UNTIL_WOKEN);

@@ -4,8 +4,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PeerFitness;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.internal.discovery.DiscoveryRights;
-import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
 import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.CanIResponse;
@@ -168,7 +168,7 @@ final class CachedService {
 
     private CompletableFuture<ResolveServiceResponse> handleResolveFailure(
             Throwable failure, DiscoveryRights permissions) {
-        if (!(Problems.unwrap(failure) instanceof RegistryException error)) {
+        if (!(FutureFailures.unwrap(failure) instanceof RegistryException error)) {
             return CompletableFuture.failedFuture(failure);
         }
         if (error.code() == ErrorCode.INVALID_REQUEST) {

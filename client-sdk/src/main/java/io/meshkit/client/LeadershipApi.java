@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.RequestIds;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.supervision.Supervision;
@@ -109,7 +110,7 @@ public class LeadershipApi {
         CompletableFuture<LeadershipHandle> result = new CompletableFuture<>();
         var unused = campaign.whenComplete((handle, failure) -> {
             if (failure != null) {
-                result.completeExceptionally(Problems.unwrap(failure));
+                result.completeExceptionally(FutureFailures.unwrap(failure));
             } else if (!result.complete(handle)) {
                 var unusedRelease = handle.release();
             }

@@ -4,7 +4,6 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 
 /**
  * Creates the errors with which a Raft member fails proposals and reads. Each error tells the client whether its
@@ -18,11 +17,6 @@ public final class ReplicaErrors {
     private static final long LEADER_RETRY_DELAY_MS = 100;
 
     private ReplicaErrors() {}
-
-    /** Returns the failure without the {@link CompletionException} that a future may have put around it. */
-    public static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
 
     public static RegistryException notLeader(Optional<NodeId> leader) {
         return noLeader("this node is not the leader", leader);

@@ -1,5 +1,6 @@
 package io.meshkit.bench.systems;
 
+import io.meshkit.api.internal.FutureFailures;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.io.IOException;
 import java.util.List;
@@ -83,7 +84,7 @@ final class ConsulDriver implements Driver {
 
     @Override
     public boolean isMissing(Throwable failure) {
-        return Failures.unwrap(failure) instanceof ConsulConnection.StatusException error && error.status == 404;
+        return FutureFailures.unwrap(failure) instanceof ConsulConnection.StatusException error && error.status == 404;
     }
 
     private String path(int key) {

@@ -5,6 +5,7 @@ import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
@@ -196,7 +197,7 @@ public final class MeshKitDriver implements LeaseDriver {
 
     @Override
     public boolean isMissing(Throwable failure) {
-        Throwable cause = Failures.unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         return cause instanceof RegistryException registryError && registryError.code() == ErrorCode.NOT_FOUND;
     }
 

@@ -1,5 +1,6 @@
 package io.meshkit.bench.systems;
 
+import io.meshkit.api.internal.FutureFailures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -181,7 +182,7 @@ final class ZooKeeperDriver implements Driver {
     }
 
     private static KeeperException.Code codeOf(Throwable failure) {
-        Throwable cause = Failures.unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         return cause instanceof KeeperException keeperException
                 ? keeperException.code()
                 : KeeperException.Code.SYSTEMERROR;

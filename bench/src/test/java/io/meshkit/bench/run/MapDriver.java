@@ -1,7 +1,7 @@
 package io.meshkit.bench.run;
 
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.bench.systems.Driver;
-import io.meshkit.bench.systems.Failures;
 import io.meshkit.bench.systems.Stamps;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +132,7 @@ public class MapDriver implements Driver {
 
     @Override
     public boolean isMissing(Throwable failure) {
-        Throwable cause = Failures.unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         return cause instanceof IllegalStateException && "missing".equals(cause.getMessage());
     }
 

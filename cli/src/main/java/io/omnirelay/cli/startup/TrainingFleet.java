@@ -1,6 +1,6 @@
 package io.omnirelay.cli.startup;
 
-import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -51,9 +50,7 @@ record TrainingFleet(ClientContext context, Path token, String recordedNode, Dur
                     .mapToObj(i -> CompletableFuture.runAsync(
                             () -> runInstance(name + "-instance-" + i, "service-" + i % SERVICES), threads))
                     .toList();
-            instances.forEach(CompletableFuture::join);
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RegistryException registryError ? registryError : e;
+            instances.forEach(FutureFailures::join);
         }
     }
 

@@ -3,6 +3,7 @@ package io.meshkit.jepsen.fleet;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -234,8 +234,7 @@ public final class ShardWorker implements ShardHandler {
     }
 
     private static Completion failedCompletion(JsonPrimitive writtenValue, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = FutureFailures.unwrap(failure);
         JsonObject errorDetails = JsonObjects.of("error", Outcome.errorName(cause));
         return new Completion(Outcome.classifyWrite(cause), writtenValue, errorDetails);
     }

@@ -2,13 +2,13 @@ package io.meshkit.raft.identity;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
-import io.meshkit.raft.ReplicaErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,7 +135,7 @@ final class IncarnationAnnouncer {
     }
 
     private void recordIfForbidden(NodeId member, Throwable failure) {
-        Throwable cause = ReplicaErrors.unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         if (cause instanceof RegistryException error && error.code() == ErrorCode.FORBIDDEN) {
             String text = error.detail().getMessage() + ". " + error.detail().getHint();
             if (refusals.put(member, text) == null) {

@@ -2,6 +2,7 @@ package io.meshkit.raft.ratis;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
@@ -205,7 +206,7 @@ final class RatisAdmin implements DiskMonitor.LocalMember {
 
     private static @Nullable Throwable failureCause(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (failure != null) {
-            return ReplicaErrors.unwrap(failure);
+            return FutureFailures.unwrap(failure);
         }
         if (reply == null) {
             return new IllegalStateException("the Raft library returned no reply");

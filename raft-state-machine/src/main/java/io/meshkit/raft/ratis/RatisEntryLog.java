@@ -1,7 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.ReplicaErrors;
 import io.meshkit.raft.writes.AppendException;
 import io.meshkit.raft.writes.EntryLog;
 import io.meshkit.v1.CommandOutcome;
@@ -124,7 +124,7 @@ final class RatisEntryLog implements EntryLog {
 
     private void failProposal(ProposedEntry message, Throwable failure) {
         proposedEntries.remove(message);
-        Throwable cause = ReplicaErrors.unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         message.outcomes()
                 .completeExceptionally(new AppendException(classifyFailure(cause), message.appendBegun(), cause));
     }

@@ -1,5 +1,6 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.raft.ApplyProgress;
@@ -7,7 +8,6 @@ import io.meshkit.raft.Member;
 import io.meshkit.raft.RaftTls;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaDependencies;
-import io.meshkit.raft.ReplicaErrors;
 import io.meshkit.raft.RevocationCheck;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.election.LeaderStreams;
@@ -79,7 +79,7 @@ record ReplicaCore(
             throw e;
         } catch (IOException | RuntimeException e) {
             closeAll(openResources);
-            throw startFailed(config, ReplicaErrors.unwrap(e));
+            throw startFailed(config, FutureFailures.unwrap(e));
         }
     }
 

@@ -5,6 +5,7 @@ import static io.meshkit.v1.ErrorDetail.Applied.APPLIED_UNKNOWN;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.Deadlines;
@@ -252,7 +253,7 @@ public final class Proposer {
     }
 
     private RegistryException toError(Throwable failure) {
-        Throwable cause = ReplicaErrors.unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         if (!(cause instanceof AppendException appendFailure)) {
             return appendFailed(cause, APPLIED_UNKNOWN);
         }

@@ -3,12 +3,9 @@ package io.omnirelay.transport.client;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
-import io.omnirelay.transport.TlsMaterial;
-import io.omnirelay.transport.TlsSource;
 import io.omnirelay.transport.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds grpc-java channels to the gRPC port of an OmniRelay server, using HTTP/2 and TLS 1.3. Rotated certificates can
@@ -27,49 +24,18 @@ public final class OmniRelayChannel {
         return new Builder(host, port);
     }
 
-    public static final class Builder {
+    public static final class Builder extends ChannelBuilder<Builder> {
         private static final int KEEP_ALIVE_TIMEOUT_S = 10;
 
-        private final String host;
-        private final int port;
-        private SharedTls tls = SharedTls.of(new TlsMaterial(null, null, null));
-        private @Nullable String authority;
-        private @Nullable String userAgent;
         private Duration keepAlive = Duration.ofSeconds(30);
         private Duration connectTimeout = Duration.ofSeconds(10);
-        private int messageBytesMax = 16 << 20;
-        private static final int HEADER_BYTES_MAX = 16 << 10;
 
         private Builder(String host, int port) {
-            this.host = host;
-            this.port = port;
+            super(host, port);
         }
 
-        /** Sets the trusted CAs and an optional client certificate. Default: the platform's CAs, no certificate. */
-        public Builder tls(TlsMaterial value) {
-            return tls(TlsSource.of(value));
-        }
-
-        /** Sets a source that is consulted before each connection, so that rotated files need no new channel. */
-        public Builder tls(TlsSource value) {
-            return tls(new SharedTls(value));
-        }
-
-        /** Sets TLS contexts that are shared with other channels. */
-        public Builder tls(SharedTls value) {
-            this.tls = value;
-            return this;
-        }
-
-        /** Sets the name that the server's certificate must contain, if it differs from the host. */
-        public Builder overrideAuthority(String value) {
-            this.authority = value;
-            return this;
-        }
-
-        /** Sets a prefix for grpc-java's own user agent. Default none. */
-        public Builder userAgent(String value) {
-            this.userAgent = value;
+        @Override
+        protected Builder self() {
             return this;
         }
 
@@ -82,12 +48,6 @@ public final class OmniRelayChannel {
         /** Sets the TCP connect timeout. Default 10 s; the first call's deadline does not shorten it. */
         public Builder connectTimeout(Duration value) {
             this.connectTimeout = value;
-            return this;
-        }
-
-        /** Sets the maximum size of a response message. Default 16 MiB. */
-        public Builder messageBytesMax(int value) {
-            this.messageBytesMax = value;
             return this;
         }
 

@@ -1,7 +1,7 @@
 package io.meshkit.bench.run.loop;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.bench.systems.Failures;
+import io.meshkit.api.internal.FutureFailures;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,7 +47,7 @@ final class WindowRecorder {
 
     /** Counts a failure under the registry's error code, or otherwise under the name of its class. */
     void recordFailure(Throwable failure) {
-        Throwable cause = Failures.unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         String code = cause instanceof RegistryException registryError
                 ? registryError.code().name()
                 : cause.getClass().getSimpleName();

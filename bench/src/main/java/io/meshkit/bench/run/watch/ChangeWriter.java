@@ -1,7 +1,7 @@
 package io.meshkit.bench.run.watch;
 
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.bench.systems.Dataset;
-import io.meshkit.bench.systems.Failures;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.MutationOptions;
@@ -139,7 +139,7 @@ final class ChangeWriter implements AutoCloseable {
         if (failure == null || acknowledged() > 0) {
             return;
         }
-        Throwable cause = Failures.unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         throw cause instanceof RuntimeException runtimeException ? runtimeException : new IllegalStateException(cause);
     }
 

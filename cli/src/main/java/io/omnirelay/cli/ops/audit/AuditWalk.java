@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.CountAuditRequest;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 
 /**
@@ -133,7 +133,7 @@ public final class AuditWalk {
         long next = from;
         CompletableFuture<ListAuditResponse> pending = from <= to ? page(from, to) : null;
         while (pending != null) {
-            ListAuditResponse page = await(pending);
+            ListAuditResponse page = FutureFailures.join(pending);
             if (page.getEntriesCount() == 0) {
                 requireRestoreGap(next, to);
                 return;
@@ -166,14 +166,6 @@ public final class AuditWalk {
                 .setToRevision(to)
                 .build();
         return session.client().callAsync(list, request, session.settings());
-    }
-
-    private static ListAuditResponse await(CompletableFuture<ListAuditResponse> page) {
-        try {
-            return page.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RegistryException error ? error : e;
-        }
     }
 
     /** Throws unless the missing revisions lie in a gap that a restore or recovery created. */

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.util.Timestamps;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
@@ -25,7 +26,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -144,8 +144,7 @@ public final class MemberPoll implements AutoCloseable {
         if (failure == null) {
             return null;
         }
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = FutureFailures.unwrap(failure);
         if (cause instanceof RegistryException registryError) {
             return registryError.detail();
         }

@@ -8,6 +8,7 @@ import io.grpc.ServiceDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RegistryServices;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.api.internal.ListResponses;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
@@ -168,10 +169,7 @@ public final class RecordClient {
     }
 
     static ErrorDetail detail(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = FutureFailures.unwrap(failure);
         return cause instanceof RegistryException registryError
                 ? registryError.detail()
                 : RegistryException.detail(ErrorCode.INTERNAL, String.valueOf(cause), "")

@@ -2,11 +2,11 @@ package io.meshkit.client.internal.calls;
 
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.DowngradeEvent;
 import io.meshkit.client.DowngradeReason;
 import io.meshkit.client.TransportKind;
 import io.meshkit.client.TransportStats;
-import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.client.internal.threads.Scheduler;
 import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.client.http3.Http3ConnectException;
@@ -168,7 +168,7 @@ final class AutoTransport implements NodeTransport {
             if (failure == null) {
                 onConnected();
             } else {
-                onConnectFailed(Problems.unwrap(failure));
+                onConnectFailed(FutureFailures.unwrap(failure));
             }
         });
     }

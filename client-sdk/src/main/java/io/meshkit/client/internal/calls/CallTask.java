@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.CallReport;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.Negotiated;
@@ -194,7 +195,7 @@ public final class CallTask<Q extends Message, R extends Message>
             } else {
                 attempt.cancel();
                 if (failure != null) {
-                    failLocally(Problems.unwrap(failure));
+                    failLocally(FutureFailures.unwrap(failure));
                 }
             }
         });

@@ -2,8 +2,8 @@ package io.meshkit.client.internal.calls;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.Reply;
-import io.meshkit.client.internal.supervision.Problems;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.ListLeasesRequest;
@@ -43,7 +43,7 @@ public final class LeaseSplit {
 
     /** Like the other overload, but takes the error from the exception of a failed future. */
     public static Set<Long> primaryLeaseIds(List<Long> ids, @Nullable Throwable failure) {
-        return failure != null && Problems.unwrap(failure) instanceof RegistryException rejection
+        return failure != null && FutureFailures.unwrap(failure) instanceof RegistryException rejection
                 ? primaryLeaseIds(ids, rejection.detail())
                 : Set.of();
     }

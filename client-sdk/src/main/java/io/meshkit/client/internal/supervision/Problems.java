@@ -2,9 +2,8 @@ package io.meshkit.client.internal.supervision;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.client.TaskStatus;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 
 /** Converts exceptions to the problems that a task's status shows, and describes them for the log. */
 public final class Problems {
@@ -12,7 +11,7 @@ public final class Problems {
 
     /** Returns the registry's error from a failed call or future, or wraps a local failure. */
     public static RegistryException of(Throwable failure) {
-        Throwable cause = unwrap(failure);
+        Throwable cause = FutureFailures.unwrap(failure);
         return cause instanceof RegistryException error
                 ? error
                 : RegistryException.of(
@@ -21,12 +20,6 @@ public final class Problems {
                         "See the stack trace of the cause. If it does not involve the application's code, report it as"
                                 + " a bug.",
                         cause);
-    }
-
-    /** Removes the wrapper in which a future passes on its failure. */
-    public static Throwable unwrap(Throwable failure) {
-        boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
-        return isWrapper && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Returns a key that problems of the same kind share. An outage has several error codes, but is one problem. */

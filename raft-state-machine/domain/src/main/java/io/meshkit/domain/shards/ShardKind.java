@@ -4,12 +4,11 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.placement.PlacementStrategies;
 import io.meshkit.domain.quotas.NamespaceCounts;
 import io.meshkit.domain.quotas.NamespaceQuotaKind;
-import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
+import io.meshkit.domain.records.NamespacedKind;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
@@ -26,7 +25,6 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.NamespaceQuota;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
-import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardHistory;
 import io.meshkit.v1.ShardStatus;
@@ -43,14 +41,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Every change also updates the shard's checksum and the namespace's shard count, and appends a row to the shard's
  * history. The owner epoch is a fencing token that grows with each change of owner.
  */
-public final class ShardKind extends AbstractRecordKind<Shard> {
+public final class ShardKind extends NamespacedKind<Shard> {
     public static final ShardKind SHARD = new ShardKind();
 
     private ShardKind() {
         super(
                 RegistryRecord.RecordCase.SHARD,
                 Shard.getDefaultInstance(),
-                shard -> shard.getNamespace() + "/" + shard.getShardId(),
+                Shard::getNamespace,
+                Shard::getShardId,
                 Shard::getMeta,
                 (shard, meta) -> shard.toBuilder().setMeta(meta).build(),
                 RegistryRecord.Builder::setShard,
@@ -68,17 +67,6 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
         handlers.addQueries(ShardQueries.all());
         handlers.addQueries(ShardDiffs.all());
         handlers.addQueries(SimulationQueries.all());
-    }
-
-    @Override
-    public boolean isReplicated(ReplicationScope scope, String name) {
-        return ReplicatedScope.coversShards(scope, namespace(name));
-    }
-
-    public RecordRef<Shard> ref(String namespace, String shardId) {
-        byte[] key =
-                new KeyWriter().tag(RowKeys.SHARD).text(namespace).text(shardId).toBytes();
-        return new RecordRef<>(this, namespace + "/" + shardId, key);
     }
 
     /** Sets the fields that an upsert may leave out. A shard that exists keeps its status. */
@@ -236,21 +224,6 @@ public final class ShardKind extends AbstractRecordKind<Shard> {
         }
         long shards = NamespaceCounts.shards(context.view(), namespace);
         return shards < quota.getShardsMax() ? null : quotaReached(namespace, shards, quota);
-    }
-
-    @Override
-    public boolean hasNamespace() {
-        return true;
-    }
-
-    @Override
-    public String namespace(String name) {
-        return name.substring(0, Math.max(0, name.indexOf('/')));
-    }
-
-    @Override
-    public RecordRef<Shard> refOf(Shard shard) {
-        return ref(shard.getNamespace(), shard.getShardId());
     }
 
     @Override

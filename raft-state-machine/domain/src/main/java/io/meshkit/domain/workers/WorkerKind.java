@@ -2,9 +2,8 @@ package io.meshkit.domain.workers;
 
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.ReplicatedScope;
-import io.meshkit.domain.records.AbstractRecordKind;
 import io.meshkit.domain.records.HandlerTable;
+import io.meshkit.domain.records.NamespacedKind;
 import io.meshkit.domain.records.OnRestore;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.DomainLimits;
@@ -12,7 +11,6 @@ import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.RegistryRecord;
-import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.Worker;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +19,15 @@ import org.jspecify.annotations.Nullable;
  * identified by its node id) that works on the shards of one namespace. Its record and its lease row are created and
  * removed together.
  */
-public final class WorkerKind extends AbstractRecordKind<Worker> {
+public final class WorkerKind extends NamespacedKind<Worker> {
     public static final WorkerKind WORKER = new WorkerKind();
 
     private WorkerKind() {
         super(
                 RegistryRecord.RecordCase.WORKER,
                 Worker.getDefaultInstance(),
-                worker -> worker.getNamespace() + "/" + worker.getNodeId(),
+                Worker::getNamespace,
+                Worker::getNodeId,
                 Worker::getMeta,
                 (worker, meta) -> worker.toBuilder().setMeta(meta).build(),
                 RegistryRecord.Builder::setWorker,
@@ -39,18 +38,6 @@ public final class WorkerKind extends AbstractRecordKind<Worker> {
     public void register(HandlerTable handlers) {
         handlers.addMutations(WorkerHandlers.all());
         handlers.addQueries(WorkerQueries.all());
-    }
-
-    @Override
-    public boolean isReplicated(ReplicationScope scope, String name) {
-        return ReplicatedScope.coversShards(scope, namespace(name));
-    }
-
-    public RecordRef<Worker> ref(String namespace, String nodeId) {
-        return new RecordRef<>(
-                this,
-                namespace + "/" + nodeId,
-                new KeyWriter().tag(RowKeys.WORKER).text(namespace).text(nodeId).toBytes());
     }
 
     /** Returns the key prefix of the rows of a namespace's workers. */
@@ -78,21 +65,6 @@ public final class WorkerKind extends AbstractRecordKind<Worker> {
                     .setGeneration(1)
                     .build());
         }
-    }
-
-    @Override
-    public boolean hasNamespace() {
-        return true;
-    }
-
-    @Override
-    public String namespace(String name) {
-        return name.substring(0, Math.max(0, name.indexOf('/')));
-    }
-
-    @Override
-    public RecordRef<Worker> refOf(Worker worker) {
-        return ref(worker.getNamespace(), worker.getNodeId());
     }
 
     @Override

@@ -3,11 +3,11 @@ package io.meshkit.server.runtime.calls;
 import io.grpc.Context;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.api.internal.FutureFailures;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.v1.CommandOutcome;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -68,11 +68,7 @@ public final class Waits {
 
     /** Unwraps a future's failure. Anything but a RegistryException becomes CORRUPTION or INTERNAL. */
     public static RegistryException asRegistryException(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = FutureFailures.unwrap(failure);
         if (cause instanceof RegistryException registryException) {
             return registryException;
         }

@@ -5,16 +5,13 @@ import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.omnirelay.transport.TlsMaterial;
-import io.omnirelay.transport.TlsSource;
-import io.omnirelay.transport.client.SharedTls;
+import io.omnirelay.transport.client.ChannelBuilder;
 import io.omnirelay.transport.http3.Http3Options;
 import io.omnirelay.transport.internal.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A gRPC client channel that reaches one server over HTTP/3 (QUIC), for use with ordinary generated stubs. It does no
@@ -128,53 +125,22 @@ public final class Http3Channel extends ManagedChannel {
         return terminated.await(timeout, unit);
     }
 
-    public static final class Builder {
+    public static final class Builder extends ChannelBuilder<Builder> {
         /** More than a connection ever receives, and less than the largest number that QUIC can encode. */
         private static final long UNLIMITED_WINDOW_BYTES = 1L << 60;
 
-        private final String host;
-        private final int port;
-        private SharedTls tls = SharedTls.of(new TlsMaterial(null, null, null));
-        private @Nullable String authority;
-        private @Nullable String userAgent;
         private Duration connectTimeout = Duration.ofSeconds(5);
         private Duration idleTimeout = Duration.ofSeconds(30);
         private Duration silenceTimeout = Duration.ofSeconds(5);
-        private int messageBytesMax = 16 << 20;
-        private static final int HEADER_BYTES_MAX = 16 << 10;
         private int callsWaitingMax = 10_000;
         private long connectionWindowBytes = Http3Options.defaults().connectionWindowBytes();
 
         private Builder(String host, int port) {
-            this.host = host;
-            this.port = port;
+            super(host, port);
         }
 
-        /** Sets the trusted CAs and an optional client certificate. Default: the platform's CAs, no certificate. */
-        public Builder tls(TlsMaterial value) {
-            return tls(TlsSource.of(value));
-        }
-
-        /** Sets a source that is consulted before each connection, so that rotated files need no new channel. */
-        public Builder tls(TlsSource value) {
-            return tls(new SharedTls(value));
-        }
-
-        /** Sets TLS contexts that are shared with other channels. */
-        public Builder tls(SharedTls value) {
-            this.tls = value;
-            return this;
-        }
-
-        /** Sets the name that the server's certificate must contain, if it differs from the host. */
-        public Builder overrideAuthority(String value) {
-            this.authority = value;
-            return this;
-        }
-
-        /** Sets a prefix for the channel's own user agent. Default none. */
-        public Builder userAgent(String value) {
-            this.userAgent = value;
+        @Override
+        protected Builder self() {
             return this;
         }
 
@@ -196,12 +162,6 @@ public final class Http3Channel extends ManagedChannel {
          */
         public Builder silenceTimeout(Duration value) {
             this.silenceTimeout = value;
-            return this;
-        }
-
-        /** Sets the maximum size of a response message. Default 16 MiB. */
-        public Builder messageBytesMax(int value) {
-            this.messageBytesMax = value;
             return this;
         }
 
