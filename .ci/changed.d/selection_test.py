@@ -56,7 +56,7 @@ class SelectionTest(unittest.TestCase):
         self.assertIn("upgrade", plan.checks)
 
     def test_a_test_gets_itself_and_a_helper_gets_its_users(self):
-        self.assertEqual({"PacerTest"}, tests_for(path_of("PacerTest")))
+        self.assertEqual({"RatePacerTest"}, tests_for(path_of("RatePacerTest")))
         self.assertIn("DrainCommandTest", tests_for(path_of("DrainingFleet")))
 
     def test_a_class_is_compiled_with_callers_that_do_not_name_it(self):

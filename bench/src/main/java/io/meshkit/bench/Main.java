@@ -6,8 +6,8 @@ import io.meshkit.bench.micro.MicroCommand;
 import io.meshkit.bench.run.DetectionCommand;
 import io.meshkit.bench.run.EverydayCommand;
 import io.meshkit.bench.run.GrowthCommand;
-import io.meshkit.bench.run.ReleaseCommand;
-import io.meshkit.bench.run.RunCommand;
+import io.meshkit.bench.run.ReleaseBenchmarkCommand;
+import io.meshkit.bench.run.RunBenchmarkCommand;
 import java.io.PrintWriter;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -20,9 +20,9 @@ import picocli.CommandLine.Command;
         description = "Measures a quorum.",
         mixinStandardHelpOptions = true,
         subcommands = {
-            RunCommand.class,
+            RunBenchmarkCommand.class,
             GrowthCommand.class,
-            ReleaseCommand.class,
+            ReleaseBenchmarkCommand.class,
             DetectionCommand.class,
             EverydayCommand.class,
             MicroCommand.class

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code omnirelay completion}: prints the script with which bash, zsh or PowerShell calls {@link Completion}. */
+/** {@code omnirelay completion}: prints the script with which bash, zsh or PowerShell calls {@link ShellCompletion}. */
 @Command(
         name = "completion",
         description = "Prints a script that completes commands, options and the names of records in a shell.",

@@ -189,8 +189,8 @@ public final class Main implements HelpPageWriter {
 
     public static int run(String[] args, Streams originalStreams, HeadStart headStart) {
         List<String> arguments = Arguments.normalized(Arrays.asList(args));
-        if (arguments.size() >= 2 && arguments.subList(0, 2).equals(Completion.COMMAND)) {
-            return Completion.run(arguments.subList(2, arguments.size()), originalStreams, headStart);
+        if (arguments.size() >= 2 && arguments.subList(0, 2).equals(ShellCompletion.COMMAND)) {
+            return ShellCompletion.run(arguments.subList(2, arguments.size()), originalStreams, headStart);
         }
         Streams streams = CommonOptions.adaptStreams(originalStreams, Arguments.beforeSeparator(arguments));
         for (Program program : Program.ALL) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.node.reload.ValidatedConfig;
 import io.meshkit.server.runtime.clock.NodeClock;
@@ -38,8 +38,8 @@ public final class EmbeddedNode implements AutoCloseable {
         this.config = config;
         ServerHook hook = new ServerHook() {};
         ConfigSources sources = new ConfigSources(config, null, Map.of(), settings);
-        LiveConfig live =
-                new LiveConfig(ValidatedConfig.from(sources, clock.instant()).config());
+        ReloadableConfig live = new ReloadableConfig(
+                ValidatedConfig.from(sources, clock.instant()).config());
         node = NodeSupervisor.start(
                 live,
                 Reloader.none(live, clock),

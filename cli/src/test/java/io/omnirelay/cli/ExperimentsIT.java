@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Omnirelay;
 import io.meshkit.testing.Await;
 import io.omnirelay.cli.report.Inbox;
@@ -41,7 +41,7 @@ class ExperimentsIT {
     @TempDir
     static Path directory;
 
-    private static final List<NodeProcess> CHILDREN = new ArrayList<>();
+    private static final List<BackgroundProcess> CHILDREN = new ArrayList<>();
     private static Cli cli;
     private static MeshKitClient client;
 
@@ -55,7 +55,7 @@ class ExperimentsIT {
 
     @AfterEach
     void endChildren() throws InterruptedException {
-        for (NodeProcess child : CHILDREN) {
+        for (BackgroundProcess child : CHILDREN) {
             child.kill();
         }
     }

@@ -46,7 +46,7 @@ import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -162,7 +162,8 @@ public final class FakeRegistry implements AutoCloseable {
                                 method.getBareMethodName(), name -> new ConcurrentLinkedQueue<>())
                         .poll();
                 if (script == null) {
-                    observer.onError(Errors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "no more streams", "")));
+                    observer.onError(
+                            GrpcErrors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "no more streams", "")));
                 } else {
                     script.accept(observer);
                 }
@@ -176,7 +177,7 @@ public final class FakeRegistry implements AutoCloseable {
                 observer.onNext(answer == null ? empty : answer);
                 observer.onCompleted();
             } catch (RegistryException e) {
-                observer.onError(Errors.toGrpc(e));
+                observer.onError(GrpcErrors.toGrpc(e));
             }
         }));
     }

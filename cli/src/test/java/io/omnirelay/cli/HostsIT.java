@@ -3,7 +3,7 @@ package io.omnirelay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.testing.Await;
 import io.omnirelay.cli.installation.Installation;
 import java.io.IOException;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class HostsIT {
     private final int port = TestPorts.base(1);
-    private final Map<Integer, NodeProcess> nodes = new HashMap<>();
+    private final Map<Integer, BackgroundProcess> nodes = new HashMap<>();
 
     @TempDir
     Path directory;
@@ -44,7 +44,7 @@ class HostsIT {
 
     @AfterEach
     void stop() throws Exception {
-        for (NodeProcess node : nodes.values()) {
+        for (BackgroundProcess node : nodes.values()) {
             node.kill();
         }
     }
@@ -148,7 +148,7 @@ class HostsIT {
 
     private void start(int node, List<String> command) throws IOException {
         Path log = directory.resolve("start-" + ++starts + ".log");
-        nodes.put(node, NodeProcess.start(new NodeProcess.Spec(command, directory, log, Map.of())));
+        nodes.put(node, BackgroundProcess.start(new BackgroundProcess.Spec(command, directory, log, Map.of())));
     }
 
     private void awaitLog(int node, String text) {

@@ -6,7 +6,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import io.meshkit.process.Jvm;
 import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.metrics.RunningMetrics;
@@ -170,7 +170,7 @@ class QuorumIT {
                 "--out",
                 results.toString());
         // The distribution gets its test tools only after this module's tests.
-        Commands.Outcome bench = Commands.tryRun(
+        ExternalPrograms.Outcome bench = ExternalPrograms.tryRun(
                 new ProcessBuilder(Jvm.command(List.of(), Jvm.CLASS_PATH, "io.meshkit.bench.Main", arguments)),
                 "",
                 Duration.ofMinutes(9));

@@ -50,9 +50,9 @@ class RecordNamesTest extends GrantedCredentials {
         Streams streams =
                 new Streams(InputStream.nullInputStream(), System.out, System.err, false, false, false, environment);
         List<String> words = TypedWords.split(line.contains("^") ? line : line + "^", '\\').stream()
-                .map(word -> word.replace("^", Completion.CURSOR).replace("~", state.toString()))
+                .map(word -> word.replace("^", ShellCompletion.CURSOR).replace("~", state.toString()))
                 .toList();
-        return new Completion(streams, HeadStart.none(), Duration.ofMinutes(1))
+        return new ShellCompletion(streams, HeadStart.none(), Duration.ofMinutes(1))
                 .answer(words)
                 .candidates();
     }

@@ -9,15 +9,15 @@ import io.meshkit.client.internal.calls.BearerTokens;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.CallErrors;
 import io.meshkit.client.internal.calls.CallTask;
-import io.meshkit.client.internal.calls.DowngradeLog;
 import io.meshkit.client.internal.calls.LeaseSplit;
 import io.meshkit.client.internal.calls.MethodTraits;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.calls.NodeRouter;
 import io.meshkit.client.internal.calls.PermitQueue;
+import io.meshkit.client.internal.calls.RecentDowngrades;
 import io.meshkit.client.internal.calls.RegionDiscovery;
+import io.meshkit.client.internal.calls.RegionSelector;
 import io.meshkit.client.internal.calls.RegionTarget;
-import io.meshkit.client.internal.calls.Regions;
 import io.meshkit.client.internal.observers.ObservedCall;
 import io.meshkit.client.internal.observers.Observers;
 import io.meshkit.client.internal.supervision.LatencyEstimator;
@@ -63,7 +63,7 @@ final class CallDispatcher implements CallContext {
     private final Callbacks callbacks;
 
     /** The recent fallbacks from HTTP/3 to HTTP/2. */
-    private final DowngradeLog downgrades;
+    private final RecentDowngrades downgrades;
     /** Queues the calls that cannot start because every node that they may use is unreachable and in backoff. */
     private final PermitQueue permits = new PermitQueue();
 
@@ -77,7 +77,7 @@ final class CallDispatcher implements CallContext {
     private final boolean followPrimary;
     private final RegionDiscovery regionDiscovery = new RegionDiscovery(this);
     private final CredentialMonitor credential;
-    private Regions regions = new Regions(new NodeRouter(List.of()), null, permits::releaseAll);
+    private RegionSelector regions = new RegionSelector(new NodeRouter(List.of()), null, permits::releaseAll);
     private volatile boolean hasMadeCall;
     private volatile boolean closed;
     private volatile Runnable onAuthenticated = () -> {};
@@ -88,7 +88,7 @@ final class CallDispatcher implements CallContext {
         this.supervisor = new Supervisor(this::schedule, retryPolicy);
         this.callbacks = new Callbacks(hooks.callbackExecutor());
         this.observers = new Observers(hooks.observers(), hooks.callListeners(), supervisor, this::schedule);
-        this.downgrades = new DowngradeLog(List.of(observers::downgraded));
+        this.downgrades = new RecentDowngrades(List.of(observers::downgraded));
         Supervision credentialTask = supervisor.start(TaskStatus.Kind.CREDENTIAL_MONITOR, "");
         this.credential = new CredentialMonitor(this, credentialTask);
         this.tokens = new BearerTokens(hooks.token(), credentialTask, this::schedule, credential::recordUse);
@@ -121,7 +121,7 @@ final class CallDispatcher implements CallContext {
                 nodes.forEach(NodeChannel::close);
             }
         }
-        regions = new Regions(new NodeRouter(nodes), followPrimary ? channelFactory : null, permits::releaseAll);
+        regions = new RegionSelector(new NodeRouter(nodes), followPrimary ? channelFactory : null, permits::releaseAll);
         credential.setCertificateFile(tlsFiles.certificate());
         // A connection keeps the certificate of its handshake, even after that has expired or been revoked.
         tlsSource.onCertificateReplaced(this::schedule, this::reconnect);
@@ -190,7 +190,7 @@ final class CallDispatcher implements CallContext {
         return callbacks;
     }
 
-    DowngradeLog downgrades() {
+    RecentDowngrades downgrades() {
         return downgrades;
     }
 
@@ -270,7 +270,7 @@ final class CallDispatcher implements CallContext {
     }
 
     @Override
-    public Regions regions() {
+    public RegionSelector regions() {
         return regions;
     }
 

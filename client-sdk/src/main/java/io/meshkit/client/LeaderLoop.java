@@ -3,8 +3,8 @@ package io.meshkit.client;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.supervision.Problems;
-import io.meshkit.client.internal.supervision.Requests;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.supervision.TaskArguments;
 import io.meshkit.client.internal.supervision.TaskErrors;
 import io.meshkit.client.internal.threads.ApplicationCode;
 import io.meshkit.client.internal.threads.Blocking;
@@ -86,9 +86,9 @@ public final class LeaderLoop implements BackgroundTask, AutoCloseable {
 
     /** The same as {@link MeshKitClient#lead}. */
     public static LeaderLoop start(MeshKitClient client, String scope, String candidateId, Duration ttl, Work work) {
-        Requests.requireId("scope", scope);
-        Requests.requireId("candidate id", candidateId);
-        Requests.requireTtl(ttl);
+        TaskArguments.requireId("scope", scope);
+        TaskArguments.requireId("candidate id", candidateId);
+        TaskArguments.requireTtl(ttl);
         LeaderLoop loop = new LeaderLoop(client, scope, candidateId, ttl, Objects.requireNonNull(work, "work"));
         loop.thread.start();
         loop.supervision.onClientClose(loop::beginClosing);

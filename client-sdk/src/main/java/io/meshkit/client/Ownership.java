@@ -5,8 +5,8 @@ import io.grpc.MethodDescriptor;
 import io.meshkit.client.internal.shards.KeptLease;
 import io.meshkit.client.internal.shards.OwnerContext;
 import io.meshkit.client.internal.shards.PeerReference;
-import io.meshkit.client.internal.supervision.Requests;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.supervision.TaskArguments;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.WatchShardsRequest;
@@ -40,7 +40,7 @@ final class Ownership {
     /** Starts a worker for the namespace. Throws {@link IllegalStateException} if the client is closed. */
     ShardOwner own(String namespace, ShardHandler handler, ShardOwnerOptions options) {
         Objects.requireNonNull(handler, "handler");
-        Requests.requireId("namespace", namespace);
+        TaskArguments.requireId("namespace", namespace);
         options.validate();
         Supervision supervision = client.supervisor().start(TaskStatus.Kind.SHARD_OWNER, namespace);
         // The reference is to this process's peer registration, which its workers share.
@@ -58,7 +58,7 @@ final class Ownership {
         if (existingRouter != null && !existingRouter.hasEnded()) {
             return existingRouter;
         }
-        Requests.requireId("namespace", namespace);
+        TaskArguments.requireId("namespace", namespace);
         if (peerCache == null) {
             peerCache = new RouterPeerCache(client, SHARDS_MAX).start();
         }

@@ -8,8 +8,8 @@ import io.meshkit.api.ServiceRules;
 import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.client.internal.supervision.Callback;
 import io.meshkit.client.internal.supervision.Loop;
-import io.meshkit.client.internal.supervision.Requests;
 import io.meshkit.client.internal.supervision.Supervision;
+import io.meshkit.client.internal.supervision.TaskArguments;
 import io.meshkit.client.internal.threads.Blocking;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.meshkit.v1.Peer;
@@ -119,8 +119,8 @@ public final class ServiceRegistration implements BackgroundTask, AutoCloseable 
 
     private ServiceRegistration(
             MeshKitClient client, Peer peer, Duration ttl, Listener listener, @Nullable Supplier<PeerHealth> health) {
-        Requests.requireId("peer id", peer.getId());
-        Requests.requireTtl(ttl);
+        TaskArguments.requireId("peer id", peer.getId());
+        TaskArguments.requireTtl(ttl);
         this.client = client;
         this.description = new Description(peer, 0);
         this.peerId = peer.getId();

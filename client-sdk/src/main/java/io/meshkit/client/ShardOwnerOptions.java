@@ -1,7 +1,7 @@
 package io.meshkit.client;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.internal.supervision.Requests;
+import io.meshkit.client.internal.supervision.TaskArguments;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.RecordMeta;
@@ -189,9 +189,9 @@ public final class ShardOwnerOptions {
     /** Throws INVALID_REQUEST if an option is outside the range that its method documents. */
     void validate() {
         if (!worker.getNodeId().isEmpty()) {
-            Requests.requireId("node id", worker.getNodeId());
+            TaskArguments.requireId("node id", worker.getNodeId());
         }
-        Requests.requireTtl(leaseTtl());
+        TaskArguments.requireTtl(leaseTtl());
         if (!restartWindow().isZero() && worker.getNodeId().isEmpty()) {
             throw RegistryException.invalid(
                     "the worker has a restart window, but no node id",

@@ -18,7 +18,7 @@ import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.WatchConfigRequest;
 import io.meshkit.v1.WatchResponse;
 import io.meshkit.v1.WatchServiceGrpc;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -67,7 +67,7 @@ class BackgroundTaskTest extends WatchedNodes {
         node.onStream(
                 WatchServiceGrpc.getWatchPeersMethod(),
                 (request, stream) ->
-                        stream.onError(Errors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "no", ""))));
+                        stream.onError(GrpcErrors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "no", ""))));
         Informer<Peer> informer = client(node).informer(PEERS).start();
         assertThatThrownBy(() -> informer.awaitSynced(SOON)).hasMessageContaining("FORBIDDEN");
         assertThat(informer.taskStatus().state()).isEqualTo(State.RETRYING);
@@ -99,7 +99,7 @@ class BackgroundTaskTest extends WatchedNodes {
         AtomicInteger attempts = new AtomicInteger();
         node.onStream(WatchServiceGrpc.getWatchConfigMethod(), (request, stream) -> {
             attempts.incrementAndGet();
-            stream.onError(Errors.toGrpc(RegistryException.of(ErrorCode.NO_LEADER, "an election is running", "")));
+            stream.onError(GrpcErrors.toGrpc(RegistryException.of(ErrorCode.NO_LEADER, "an election is running", "")));
         });
         MeshKitClient client = MeshKitClient.builder()
                 .endpoint(node.endpoint())

@@ -18,7 +18,7 @@ import io.meshkit.v1.WatchServiceGrpc;
 import io.meshkit.v1.WatchStart;
 import io.meshkit.v1.WatchState;
 import io.meshkit.v1.WatchSynced;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +102,7 @@ final class FakeFeed {
 
     private synchronized void fail(ServerCallStreamObserver<WatchResponse> observer, ErrorCode code, String field) {
         remove(observer);
-        observer.onError(Errors.toGrpc(new RegistryException(RegistryException.detail(code, "as the test says", "")
+        observer.onError(GrpcErrors.toGrpc(new RegistryException(RegistryException.detail(code, "as the test says", "")
                 .setField(field)
                 .build())));
     }

@@ -13,7 +13,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -96,7 +96,7 @@ final class FakeNode implements AutoCloseable {
                     observer.onCompleted();
                 }
             } catch (RegistryException e) {
-                observer.onError(Errors.toGrpc(e));
+                observer.onError(GrpcErrors.toGrpc(e));
             }
         });
         methods.put(method.getFullMethodName(), ServerMethodDefinition.create(method, new ServerCallHandler<Q, R>() {

@@ -298,8 +298,8 @@ class WatchTest extends WatchedNodes {
         opened.add(node);
         node.onStream(
                 WatchServiceGrpc.getWatchPeersMethod(),
-                (request, observer) ->
-                        observer.onError(io.omnirelay.transport.Errors.toGrpc(RegistryException.of(code, "no", ""))));
+                (request, observer) -> observer.onError(
+                        io.omnirelay.transport.GrpcErrors.toGrpc(RegistryException.of(code, "no", ""))));
         Watch watch = client(node).watch(PEERS, log);
         assertThat(log.awaitFailure().code()).isEqualTo(code);
         assertThat(watch.awaitClosed(SOON)).isTrue();
@@ -316,7 +316,7 @@ class WatchTest extends WatchedNodes {
         AtomicInteger calls = new AtomicInteger();
         node.onStream(WatchServiceGrpc.getWatchPeersMethod(), (request, observer) -> {
             if (calls.incrementAndGet() < 4) {
-                observer.onError(io.omnirelay.transport.Errors.toGrpc(RegistryException.of(code, "not now", "")));
+                observer.onError(io.omnirelay.transport.GrpcErrors.toGrpc(RegistryException.of(code, "not now", "")));
             } else {
                 observer.onNext(FakeFeed.message(1, true)
                         .setOpened(WatchOpened.getDefaultInstance())

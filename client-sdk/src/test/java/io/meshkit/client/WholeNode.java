@@ -23,7 +23,7 @@ import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.TlsMaterial;
@@ -127,7 +127,7 @@ final class WholeNode implements AutoCloseable {
             NegotiatedTransport transport = call.getAttributes().get(NegotiatedTransport.KEY);
             if (forbidsTcp && (transport == null || transport.protocol() != Protocol.HTTP_3)) {
                 forbidden.incrementAndGet();
-                return Errors.refuse(call, RegistryException.of(ErrorCode.FORBIDDEN, "not over TCP", ""));
+                return GrpcErrors.refuse(call, RegistryException.of(ErrorCode.FORBIDDEN, "not over TCP", ""));
             }
             return next.startCall(call, headers);
         }
@@ -146,7 +146,7 @@ final class WholeNode implements AutoCloseable {
         @Override
         public void listPeers(ListPeersRequest request, StreamObserver<ListPeersResponse> observer) {
             if (request.getRole().equals("hidden")) {
-                observer.onError(Errors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "not this role", "")));
+                observer.onError(GrpcErrors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "not this role", "")));
                 return;
             }
             observer.onNext(ListPeersResponse.newBuilder()

@@ -23,7 +23,7 @@ final class CheckCommand {
     private CheckCommand() {}
 
     static int run(String[] args, PrintStream out) {
-        Arguments arguments = Arguments.parse(args, "workload");
+        SubcommandArguments arguments = SubcommandArguments.parse(args, "workload");
         if (arguments == null || arguments.positional().size() != 1) {
             out.println("usage: " + USAGE);
             return Verdict.UNKNOWN.exitCode();

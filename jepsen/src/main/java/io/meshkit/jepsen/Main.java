@@ -1,7 +1,7 @@
 package io.meshkit.jepsen;
 
 import io.meshkit.jepsen.run.MatrixCommand;
-import io.meshkit.jepsen.run.RunCommand;
+import io.meshkit.jepsen.run.RunFaultTestCommand;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -39,7 +39,7 @@ public final class Main {
         String command = args.length == 0 ? "" : args[0];
         String[] rest = Arrays.stream(args).skip(1).toArray(String[]::new);
         return switch (command) {
-            case "run" -> RunCommand.run(rest);
+            case "run" -> RunFaultTestCommand.run(rest);
             case "matrix" -> MatrixCommand.run(rest);
             case "check" -> CheckCommand.run(rest, out);
             case "sim" -> SimCommand.sim(rest, out);

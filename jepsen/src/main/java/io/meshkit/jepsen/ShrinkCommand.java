@@ -30,7 +30,7 @@ final class ShrinkCommand {
     private ShrinkCommand() {}
 
     static int run(String[] args, PrintStream out) {
-        Arguments arguments = Arguments.parse(args, "out", "workload");
+        SubcommandArguments arguments = SubcommandArguments.parse(args, "out", "workload");
         if (arguments == null || arguments.positional().size() != 1) {
             out.println("usage: " + USAGE);
             return Verdict.UNKNOWN.exitCode();
@@ -59,7 +59,7 @@ final class ShrinkCommand {
         return Verdict.UNKNOWN.exitCode();
     }
 
-    private static int shrinkHistory(Path file, Arguments arguments, PrintStream out) throws IOException {
+    private static int shrinkHistory(Path file, SubcommandArguments arguments, PrintStream out) throws IOException {
         List<String> workloads = List.of(arguments.get("workload", "register").split(",", -1));
         History history = History.read(file);
         Optional<History> minimal = HistoryShrinker.shrink(workloads, history);

@@ -30,7 +30,7 @@ final class SimCommand {
     private SimCommand() {}
 
     static int sim(String[] args, PrintStream out) {
-        Arguments arguments = Arguments.parse(args, "schedules", "seed", "steps", "out");
+        SubcommandArguments arguments = SubcommandArguments.parse(args, "schedules", "seed", "steps", "out");
         if (arguments == null || !arguments.positional().isEmpty()) {
             out.println("usage: " + USAGE);
             return Verdict.UNKNOWN.exitCode();
@@ -81,7 +81,7 @@ final class SimCommand {
     }
 
     static int replay(String[] args, PrintStream out) {
-        Arguments arguments = Arguments.parse(args, "history");
+        SubcommandArguments arguments = SubcommandArguments.parse(args, "history");
         if (arguments == null || arguments.positional().size() != 1) {
             out.println("usage: " + REPLAY_USAGE);
             return Verdict.UNKNOWN.exitCode();

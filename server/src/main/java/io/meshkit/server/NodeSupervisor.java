@@ -5,7 +5,7 @@ import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.identity.LostData;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.quorum.damage.MemberData;
 import io.meshkit.server.runtime.clock.CheckedClock;
@@ -48,7 +48,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
     /** How long a corrupted node may take to finish its start, so that it can keep voting. */
     private static final long START_SECONDS = 20;
 
-    private final LiveConfig liveConfig;
+    private final ReloadableConfig liveConfig;
     private final Reloader reloader;
     private final String version;
     private final NodeClock clock;
@@ -63,7 +63,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
     private boolean closed;
 
     private NodeSupervisor(
-            LiveConfig liveConfig,
+            ReloadableConfig liveConfig,
             Reloader reloader,
             String version,
             NodeClock clock,
@@ -85,7 +85,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.MonitoredN
      * @param processFatalHandler terminates the process when a restart cannot help
      */
     static NodeSupervisor start(
-            LiveConfig liveConfig,
+            ReloadableConfig liveConfig,
             Reloader reloader,
             String version,
             NodeClock clock,

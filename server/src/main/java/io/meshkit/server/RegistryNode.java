@@ -19,7 +19,7 @@ import io.meshkit.server.node.NodeContext;
 import io.meshkit.server.node.NodeServices;
 import io.meshkit.server.node.RegistryState;
 import io.meshkit.server.node.ReplicaConfigs;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.observe.EntryMetrics;
 import io.meshkit.server.quorum.certificates.MemberRenewal;
@@ -86,7 +86,7 @@ final class RegistryNode implements AutoCloseable {
      * @throws StartupException if the data directory, a port or a certificate cannot be used
      */
     static RegistryNode start(
-            LiveConfig liveConfig,
+            ReloadableConfig liveConfig,
             Reloader reloader,
             String version,
             NodeClock clock,
@@ -112,7 +112,7 @@ final class RegistryNode implements AutoCloseable {
     }
 
     private static RegistryNode assemble(
-            LiveConfig liveConfig,
+            ReloadableConfig liveConfig,
             Reloader reloader,
             String version,
             CheckedClock clock,

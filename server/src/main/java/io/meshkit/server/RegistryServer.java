@@ -4,7 +4,7 @@ import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.StartupException;
 import io.meshkit.server.api.policy.PolicyValidation;
 import io.meshkit.server.node.reload.ConfigCheck;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.node.reload.ValidatedConfig;
 import io.meshkit.server.observe.Logging;
@@ -117,7 +117,7 @@ public final class RegistryServer {
         }
         try {
             validatedConfig.values().warnings().forEach(LoggerFactory.getLogger(RegistryServer.class)::warn);
-            LiveConfig liveConfig = new LiveConfig(validatedConfig.config());
+            ReloadableConfig liveConfig = new ReloadableConfig(validatedConfig.config());
             Reloader reloader = new Reloader(sources, validatedConfig.values(), liveConfig, clock);
             NodeSupervisor node = NodeSupervisor.start(
                     liveConfig, reloader, version(), clock, startSequence, hook, FatalHandler.HALT);

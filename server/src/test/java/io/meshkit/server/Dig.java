@@ -2,7 +2,7 @@ package io.meshkit.server;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.util.List;
@@ -11,8 +11,8 @@ import java.util.List;
 public record Dig(int port) {
     /** Its output, with single blanks. */
     public String ask(String arguments) throws IOException, InterruptedException {
-        Commands.Outcome dig =
-                Commands.tryRun(List.of(("dig -r @127.0.0.1 +time=20 -p " + port + " " + arguments).split(" ")), "");
+        ExternalPrograms.Outcome dig = ExternalPrograms.tryRun(
+                List.of(("dig -r @127.0.0.1 +time=20 -p " + port + " " + arguments).split(" ")), "");
         if (dig.output().startsWith("Cannot run program")) {
             return abort("dig is not installed (Debian: bind9-dnsutils)");
         }

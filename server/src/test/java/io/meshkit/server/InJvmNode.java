@@ -3,7 +3,7 @@ package io.meshkit.server;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.node.reload.ValidatedConfig;
 import io.meshkit.server.process.TestNode;
@@ -50,7 +50,7 @@ public final class InJvmNode implements TestNode {
     private void run(ConfigSources sources, NodeClock clock) {
         ServerHook hook = new ServerHook() {};
         try {
-            LiveConfig live = new LiveConfig(
+            ReloadableConfig live = new ReloadableConfig(
                     ValidatedConfig.from(sources, clock.instant()).config());
             StartSequence start = new StartSequence(System::nanoTime, hook);
             node = NodeSupervisor.start(live, Reloader.none(live, clock), "test", clock, start, hook, new Failures());

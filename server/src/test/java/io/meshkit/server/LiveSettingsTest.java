@@ -3,7 +3,7 @@ package io.meshkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.FatalHandler;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.node.reload.ValidatedConfig;
 import io.meshkit.server.observe.Logging;
@@ -82,7 +82,7 @@ class LiveSettingsTest {
 
     private String logLevel = "";
     private Path file;
-    private LiveConfig live;
+    private ReloadableConfig live;
     private RegistryNode node;
 
     @BeforeAll
@@ -97,7 +97,7 @@ class LiveSettingsTest {
                 .members()
                 .getFirst()
                 .config();
-        live = new LiveConfig(load().config());
+        live = new ReloadableConfig(load().config());
         node = RegistryNode.start(
                 live,
                 Reloader.none(live, NodeClock.system()),

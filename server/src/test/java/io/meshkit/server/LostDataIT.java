@@ -2,7 +2,7 @@ package io.meshkit.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
@@ -158,6 +158,6 @@ class LostDataIT {
 
     private static void copy(Path from, Path to) throws IOException, InterruptedException {
         Files.createDirectories(to);
-        Commands.run("cp", "-a", from + "/.", to.toString());
+        ExternalPrograms.run("cp", "-a", from + "/.", to.toString());
     }
 }

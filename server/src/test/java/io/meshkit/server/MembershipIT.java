@@ -32,7 +32,7 @@ import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.RemoveQuorumMemberRequest;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
 import io.meshkit.v1.TransferLeadershipRequest;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -245,7 +245,7 @@ class MembershipIT {
         try {
             step.run();
         } catch (StatusRuntimeException e) {
-            return Errors.of(e);
+            return GrpcErrors.of(e);
         }
         throw new AssertionError("not refused");
     }

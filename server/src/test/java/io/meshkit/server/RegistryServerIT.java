@@ -33,7 +33,7 @@ import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.pki.Credential;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.tls.TlsContexts;
 import java.nio.file.Path;
@@ -204,7 +204,7 @@ class RegistryServerIT {
                     .getLeader()
                     .equals(follower);
         } catch (StatusRuntimeException e) {
-            ErrorCode code = Errors.of(e).code();
+            ErrorCode code = GrpcErrors.of(e).code();
             assertThat(code == ErrorCode.PRECONDITION_FAILED || code.retryable())
                     .as("%s", e)
                     .isTrue();
@@ -275,7 +275,7 @@ class RegistryServerIT {
     }
 
     private static ErrorCode code(ThrowingCallable call) {
-        RegistryException error = Errors.of(catchThrowableOfType(StatusRuntimeException.class, call));
+        RegistryException error = GrpcErrors.of(catchThrowableOfType(StatusRuntimeException.class, call));
         return error.code();
     }
 

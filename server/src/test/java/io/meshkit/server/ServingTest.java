@@ -29,7 +29,7 @@ import io.omnirelay.pki.Credential;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.OmniRelayChannel;
 import io.omnirelay.transport.client.http3.Http3Channel;
-import io.omnirelay.transport.internal.HealthChecks;
+import io.omnirelay.transport.internal.HealthProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +66,7 @@ class ServingTest {
         try {
             return HealthGrpc.newBlockingStub(channel)
                             .check(HealthCheckRequest.newBuilder()
-                                    .setService(HealthChecks.SERVICE)
+                                    .setService(HealthProtocol.SERVICE)
                                     .build())
                             .getStatus()
                     == status;

@@ -29,7 +29,7 @@ import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssueTokenRequest;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -285,7 +285,7 @@ class VerbAccessIT {
             return List.of(
                     e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
                             ? "UNIMPLEMENTED"
-                            : Errors.of(e).code().name());
+                            : GrpcErrors.of(e).code().name());
         } finally {
             context.detach(before);
             context.cancel(null);

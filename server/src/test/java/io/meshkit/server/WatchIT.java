@@ -23,7 +23,7 @@ import io.meshkit.v1.WatchRequest;
 import io.meshkit.v1.WatchResponse;
 import io.meshkit.v1.WatchServiceGrpc;
 import io.meshkit.v1.WatchStart;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,7 +119,7 @@ class WatchIT {
                 }
             } catch (StatusRuntimeException e) {
                 boolean expected = e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
-                        || Errors.of(e).code().retryable();
+                        || GrpcErrors.of(e).code().retryable();
                 if (!expected) {
                     throw e;
                 }

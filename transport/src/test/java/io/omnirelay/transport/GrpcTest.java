@@ -112,8 +112,8 @@ class GrpcTest {
                         .setText("x".repeat(200_000))
                         .build()));
 
-        assertThat(Errors.of(failure).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
-        assertThat(Errors.of(Status.RESOURCE_EXHAUSTED.withDescription("too many calls"), null)
+        assertThat(GrpcErrors.of(failure).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+        assertThat(GrpcErrors.of(Status.RESOURCE_EXHAUSTED.withDescription("too many calls"), null)
                         .code())
                 .isEqualTo(ErrorCode.OVERLOADED);
     }
@@ -130,7 +130,7 @@ class GrpcTest {
 
         assertThat(failure.getStatus().getCode().value())
                 .isEqualTo(code.grpcStatus().code());
-        RegistryException error = Errors.of(failure);
+        RegistryException error = GrpcErrors.of(failure);
         assertThat(error.code()).isEqualTo(code);
         assertThat(error.detail().getHint()).isEqualTo("what to do");
         assertThat(error.detail().getApplied()).isEqualTo(code.applied());
@@ -147,7 +147,7 @@ class GrpcTest {
                 StatusRuntimeException.class,
                 () -> connected.withDeadlineAfter(1_000, MILLISECONDS).behave(behave("never")));
 
-        assertThat(Errors.of(failure).code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+        assertThat(GrpcErrors.of(failure).code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
         assertThat(library.cancelled.await(12, SECONDS)).isTrue();
     }
 
@@ -191,7 +191,7 @@ class GrpcTest {
         StatusRuntimeException failure =
                 catchThrowableOfType(StatusRuntimeException.class, () -> stub().behave(behave("throw")));
 
-        assertThat(Errors.of(failure).code()).isEqualTo(ErrorCode.INTERNAL);
+        assertThat(GrpcErrors.of(failure).code()).isEqualTo(ErrorCode.INTERNAL);
         assertThat(failure).hasMessageNotContaining("secret");
     }
 

@@ -282,7 +282,7 @@ public final class LibraryFixture implements AutoCloseable {
         public void behave(BehaveRequest request, StreamObserver<BehaveResponse> out) {
             switch (request.getWhat()) {
                 case "registry-error" ->
-                    out.onError(Errors.toGrpc(new RegistryException(RegistryException.detail(
+                    out.onError(GrpcErrors.toGrpc(new RegistryException(RegistryException.detail(
                                     ErrorCode.valueOf(request.getText()), "what is wrong", "what to do")
                             .setCurrentRevision(7)
                             .setRetryDelay(RegistryException.millis(1500))
@@ -329,8 +329,9 @@ public final class LibraryFixture implements AutoCloseable {
                 out.onNext(BookResponse.newBuilder().setRevision(i).build());
             }
             switch (request.getThen()) {
-                case "fail" -> out.onError(Errors.toGrpc(RegistryException.of(ErrorCode.COMPACTED, "gone", "")));
-                case "unavailable" -> out.onError(Errors.toGrpc(RegistryException.of(ErrorCode.NO_LEADER, "none", "")));
+                case "fail" -> out.onError(GrpcErrors.toGrpc(RegistryException.of(ErrorCode.COMPACTED, "gone", "")));
+                case "unavailable" ->
+                    out.onError(GrpcErrors.toGrpc(RegistryException.of(ErrorCode.NO_LEADER, "none", "")));
                 case "never" -> ((ServerCallStreamObserver<BookResponse>) out).setOnCancelHandler(cancelled::countDown);
                 default -> out.onCompleted();
             }

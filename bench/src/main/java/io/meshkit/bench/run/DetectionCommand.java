@@ -3,8 +3,8 @@ package io.meshkit.bench.run;
 import io.meshkit.bench.run.detection.ConsulDiscovery;
 import io.meshkit.bench.run.detection.DetectionBenchmark;
 import io.meshkit.bench.run.detection.DetectionResult;
-import io.meshkit.bench.run.detection.Discovery;
-import io.meshkit.bench.run.detection.Fault;
+import io.meshkit.bench.run.detection.DiscoverySystem;
+import io.meshkit.bench.run.detection.InstanceFault;
 import io.meshkit.bench.run.detection.MeshKitDiscovery;
 import io.meshkit.bench.systems.SystemKind;
 import io.meshkit.storage.DurableFiles;
@@ -72,8 +72,8 @@ public final class DetectionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        OptionValues options = new OptionValues(spec);
-        List<Fault> selection = options.choices("--faults", faults, Fault.values());
+        BenchOptionValues options = new BenchOptionValues(spec);
+        List<InstanceFault> selection = options.choices("--faults", faults, InstanceFault.values());
         if (selection.isEmpty()) {
             throw options.invalidOption("--faults", "specify at least one fault");
         }
@@ -90,11 +90,11 @@ public final class DetectionCommand implements Callable<Integer> {
         List<DetectionResult> results = new ArrayList<>();
         for (String system : systems) {
             Path directory = Files.createTempDirectory(out.toAbsolutePath(), system + "-");
-            try (Discovery discovery = system.equals("consul")
+            try (DiscoverySystem discovery = system.equals("consul")
                     ? new ConsulDiscovery(directory, basePort, interval)
                     : new MeshKitDiscovery(directory, basePort)) {
                 results.addAll(new DetectionBenchmark(system, discovery, TIMEOUT, options.progress())
-                        .run(selection, samples, directory, basePort + Discovery.PORTS));
+                        .run(selection, samples, directory, basePort + DiscoverySystem.PORTS));
             } catch (SystemKind.NotInstalledException e) {
                 options.progress().print("SKIPPED %s: it is not installed. Install it: %s", system, e.installCommand());
             }

@@ -57,7 +57,7 @@ public final class EverydayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        OptionValues options = new OptionValues(spec);
+        BenchOptionValues options = new BenchOptionValues(spec);
         checkScales(options);
         options.requireRange("--base-port", basePort, 65_000);
         EverydayBenchmark benchmark = options.parse("--only", only, text -> new EverydayBenchmark(shape, text));
@@ -80,7 +80,7 @@ public final class EverydayCommand implements Callable<Integer> {
         return table.hasFailures() ? 1 : 0;
     }
 
-    private void checkScales(OptionValues options) {
+    private void checkScales(BenchOptionValues options) {
         if (scales.isEmpty()) {
             throw options.invalidOption("--scale", "specify at least one scale");
         }

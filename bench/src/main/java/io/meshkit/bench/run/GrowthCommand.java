@@ -8,15 +8,15 @@ import io.meshkit.bench.run.growth.GrowthResults;
 import io.meshkit.bench.run.growth.GrowthTable;
 import io.meshkit.bench.run.growth.ShardGrowthBenchmark;
 import io.meshkit.bench.run.growth.WatcherGrowthBenchmark;
+import io.meshkit.bench.run.quorum.BenchProgress;
 import io.meshkit.bench.run.quorum.BenchmarkEnvironment;
-import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.run.quorum.RunningQuorum;
 import io.meshkit.bench.run.quorum.TargetNode;
 import io.meshkit.bench.run.watch.WatchFanOut;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Labeled;
 import io.meshkit.bench.systems.MeshKitDriver;
-import io.meshkit.bench.systems.Workload;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import java.io.IOException;
@@ -127,10 +127,10 @@ public final class GrowthCommand implements Callable<Integer> {
     /** Returns 0, or 1 if every call of a workload failed or a watcher received wrong events. */
     @Override
     public Integer call() throws IOException, InterruptedException {
-        OptionValues options = measurement.values();
+        BenchOptionValues options = measurement.values();
         GrowthPlan plan = buildPlan(options);
         RunningQuorum runningQuorum = RunningQuorum.find(quorum.context);
-        Progress progress = options.progress();
+        BenchProgress progress = options.progress();
         BenchmarkEnvironment environment = runningQuorum.environment(progress);
         GrowthResults results = new GrowthResults(
                 plan,
@@ -160,7 +160,7 @@ public final class GrowthCommand implements Callable<Integer> {
     }
 
     private WatcherGrowthBenchmark.WatchMeasurement createWatchMeasurement(
-            OptionValues options, GrowthPlan plan, RunningQuorum runningQuorum, MeshKitClient client)
+            BenchOptionValues options, GrowthPlan plan, RunningQuorum runningQuorum, MeshKitClient client)
             throws IOException {
         if (plan.watchers().isEmpty()) {
             return (count, datasets) -> {
@@ -173,12 +173,13 @@ public final class GrowthCommand implements Callable<Integer> {
                 .run(count, plan.rate(), plan.warmup(), plan.duration());
     }
 
-    private GrowthPlan buildPlan(OptionValues options) {
-        List<Workload> selectedWorkloads = new ArrayList<>();
+    private GrowthPlan buildPlan(BenchOptionValues options) {
+        List<BenchmarkWorkload> selectedWorkloads = new ArrayList<>();
         for (String label : workloads) {
-            Workload workload = options.parse("--work", label, text -> Labeled.parse(Workload.values(), text));
+            BenchmarkWorkload workload =
+                    options.parse("--work", label, text -> Labeled.parse(BenchmarkWorkload.values(), text));
             // LOOP workloads repeat one operation with a fixed number of calls in flight.
-            if (workload.kind() != Workload.Kind.LOOP) {
+            if (workload.kind() != BenchmarkWorkload.Kind.LOOP) {
                 throw options.invalidOption(
                         "--work", label + " is not supported by bench growth; use bench run, or --watchers");
             }

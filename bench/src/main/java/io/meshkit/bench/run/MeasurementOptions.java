@@ -37,7 +37,7 @@ final class MeasurementOptions {
     }
 
     /** Returns a parser and validator for the options of the enclosing command. */
-    OptionValues values() {
-        return new OptionValues(spec);
+    BenchOptionValues values() {
+        return new BenchOptionValues(spec);
     }
 }

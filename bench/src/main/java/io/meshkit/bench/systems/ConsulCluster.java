@@ -1,7 +1,7 @@
 package io.meshkit.bench.systems;
 
-import io.meshkit.process.Commands;
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
+import io.meshkit.process.ExternalPrograms;
 import io.meshkit.process.SupervisedProcess;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
@@ -54,7 +54,7 @@ public final class ConsulCluster extends SystemUnderTest {
             Path file = Files.writeString(directory.resolve(name + ".json"), JsonWriter.compact(config));
             List<String> command = List.of(binary.toString(), "agent", "-config-file=" + file);
             return SupervisedProcess.of(
-                    name, new NodeProcess.Spec(command, directory, directory.resolve(name + ".log"), Map.of()));
+                    name, new BackgroundProcess.Spec(command, directory, directory.resolve(name + ".log"), Map.of()));
         }
     }
 
@@ -77,8 +77,10 @@ public final class ConsulCluster extends SystemUnderTest {
             Mapping settings = Mapping.of("server", true).with("bootstrap_expect", SERVERS);
             servers.add(layout.agent("consul-" + (i + 1), layout.serverPort(i), settings));
         }
-        String version =
-                Commands.run(binary.toString(), "version").lines().findFirst().orElse("Consul");
+        String version = ExternalPrograms.run(binary.toString(), "version")
+                .lines()
+                .findFirst()
+                .orElse("Consul");
         return new ConsulCluster(layout, version, servers);
     }
 
@@ -98,8 +100,8 @@ public final class ConsulCluster extends SystemUnderTest {
     }
 
     @Override
-    public IntFunction<Instance> instanceFactory() {
-        return number -> new ConsulInstance(Instance.connectionOrder(httpPorts(nodeNames()), number));
+    public IntFunction<FleetInstance> instanceFactory() {
+        return number -> new ConsulInstance(FleetInstance.connectionOrder(httpPorts(nodeNames()), number));
     }
 
     private List<Integer> httpPorts(List<String> nodes) {

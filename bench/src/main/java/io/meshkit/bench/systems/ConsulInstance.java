@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *
  * <p>The blocking query needs a second connection, because Consul speaks only HTTP/1.1 without TLS.
  */
-final class ConsulInstance implements Instance {
+final class ConsulInstance implements FleetInstance {
     private final ConsulConnection calls;
     private final ConsulConnection queries;
 

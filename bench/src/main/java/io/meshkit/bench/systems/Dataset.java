@@ -78,7 +78,7 @@ public record Dataset(String namespace, int keys, int valueBytes, List<String> p
                 : stampHex + text.substring(STAMP_LENGTH);
     }
 
-    /** Returns the JSON that a simulated application {@link Instance} registers in etcd or ZooKeeper. */
+    /** Returns the JSON that a simulated application {@link FleetInstance} registers in etcd or ZooKeeper. */
     static String endpointJson(String service) {
         return JsonWriter.compact(Mapping.of("role", service)
                 .with("region", "eu")

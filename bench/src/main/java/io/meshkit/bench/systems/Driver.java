@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each operation completes with the number of retries that the client made, or 0 if the client does not report them.
  */
 public interface Driver extends AutoCloseable {
-    /** How many records {@link Workload#LIST} fetches, in pages of {@link #PAGE_SIZE}. */
+    /** How many records {@link BenchmarkWorkload#LIST} fetches, in pages of {@link #PAGE_SIZE}. */
     int LIST_RECORDS = 1_000;
 
     int PAGE_SIZE = 500;
@@ -80,7 +80,7 @@ public interface Driver extends AutoCloseable {
     void close();
 
     /** Returns the operation that a closed-loop workload repeats, or null if this system does not support it. */
-    default @Nullable AsyncOperation operationFor(Workload workload, Stamps stamps) {
+    default @Nullable AsyncOperation operationFor(BenchmarkWorkload workload, Stamps stamps) {
         return switch (workload) {
             case PUT -> sequence -> put(randomKey(), stamps.next());
             case READ_LINEARIZABLE -> sequence -> readLinearizable(randomKey());

@@ -3,8 +3,8 @@ package io.meshkit.bench.systems;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.maintenance.StatusResponse;
-import io.meshkit.process.Commands;
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
+import io.meshkit.process.ExternalPrograms;
 import io.meshkit.process.SupervisedProcess;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -86,9 +86,9 @@ final class EtcdCluster extends SystemUnderTest {
                 command.addAll(security.writeCertificates(name, home));
             }
             nodes.add(SupervisedProcess.of(
-                    name, new NodeProcess.Spec(command, home, home.resolve("console.log"), Map.of())));
+                    name, new BackgroundProcess.Spec(command, home, home.resolve("console.log"), Map.of())));
         }
-        String version = Commands.run(binary.toString(), "--version");
+        String version = ExternalPrograms.run(binary.toString(), "--version");
         return new EtcdCluster(nodes, clientUrls, version.lines().findFirst().orElse(""), security);
     }
 
@@ -125,7 +125,7 @@ final class EtcdCluster extends SystemUnderTest {
     }
 
     @Override
-    public IntFunction<Instance> instanceFactory() {
+    public IntFunction<FleetInstance> instanceFactory() {
         SslContext tls = security == null ? null : security.clientContext();
         List<InetSocketAddress> addresses = clientUrls.values().stream()
                 .map(URI::create)

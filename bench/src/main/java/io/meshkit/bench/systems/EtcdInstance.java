@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * This implementation uses etcd's gRPC API: it registers as a key with a lease, and discovers a service by reading and
  * then watching the service's key prefix.
  */
-final class EtcdInstance implements Instance {
+final class EtcdInstance implements FleetInstance {
     private final GrpcConnection connection;
 
     /**

@@ -44,7 +44,7 @@ final class GrpcConnector {
     ManagedChannel connect(int instanceNumber) throws IOException, InterruptedException {
         handshakePermits.acquire();
         try {
-            for (InetSocketAddress address : Instance.connectionOrder(addresses, instanceNumber)) {
+            for (InetSocketAddress address : FleetInstance.connectionOrder(addresses, instanceNumber)) {
                 ManagedChannel channel = open(address);
                 try {
                     if (awaitReady(channel)) {

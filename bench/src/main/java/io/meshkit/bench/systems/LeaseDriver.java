@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The driver of a system whose clients renew leases with explicit calls, as {@link Workload#KEEP_ALIVE} requires. */
+/** The driver of a system whose clients renew leases with explicit calls, as {@link BenchmarkWorkload#KEEP_ALIVE} requires. */
 public interface LeaseDriver extends Driver {
     /**
      * The calls on one lease. Each completes with the number of retries.

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * This implementation uses the registry's gRPC API: it registers as a peer (a service instance record) with a lease,
  * and discovers a service by watching the peers with that role.
  */
-final class MeshKitInstance implements Instance {
+final class MeshKitInstance implements FleetInstance {
     private final GrpcConnection connection;
 
     MeshKitInstance(GrpcConnection connection) {

@@ -4,7 +4,7 @@ import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClientBuilder;
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Omnirelay;
 import io.meshkit.process.ScratchQuorum;
 import io.meshkit.process.SupervisedProcess;
@@ -61,7 +61,7 @@ final class MeshKitQuorum extends SystemUnderTest {
                 Path console = directory.resolve(endpoint.node() + ".console.log");
                 nodes.add(SupervisedProcess.of(
                         endpoint.node(),
-                        new NodeProcess.Spec(commandLine(pid, raftLinks), nodeDirectory, console, Map.of())));
+                        new BackgroundProcess.Spec(commandLine(pid, raftLinks), nodeDirectory, console, Map.of())));
             }
             quorum.down();
             return new MeshKitQuorum(context, nodes, kind);
@@ -102,7 +102,7 @@ final class MeshKitQuorum extends SystemUnderTest {
 
     /** Returns a factory of simulated application instances, each with its own connection, by instance number. */
     @Override
-    public IntFunction<Instance> instanceFactory() throws IOException {
+    public IntFunction<FleetInstance> instanceFactory() throws IOException {
         SslContext tls = TlsContexts.client(TlsMaterial.fromFiles(context.certificate(), context.key(), context.ca()));
         List<InetSocketAddress> addresses = context.endpoints().stream()
                 .map(endpoint -> new InetSocketAddress(endpoint.host(), endpoint.grpcPort()))

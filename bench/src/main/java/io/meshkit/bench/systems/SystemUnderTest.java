@@ -37,7 +37,7 @@ public abstract class SystemUnderTest implements AutoCloseable {
      * Returns a factory of simulated application instances for the fleet workload. An instance's number selects its
      * node, to which it connects on its first call.
      */
-    public abstract IntFunction<Instance> instanceFactory() throws IOException;
+    public abstract IntFunction<FleetInstance> instanceFactory() throws IOException;
 
     public List<String> nodeNames() {
         return group.nodes().stream().map(SupervisedProcess::id).toList();

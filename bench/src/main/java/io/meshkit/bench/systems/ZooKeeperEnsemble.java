@@ -1,7 +1,7 @@
 package io.meshkit.bench.systems;
 
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Jvm;
-import io.meshkit.process.NodeProcess;
 import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -70,7 +70,7 @@ final class ZooKeeperEnsemble extends SystemUnderTest {
             List<String> command =
                     List.of(Jvm.JAVA, "-Xms128m", "-Xmx1g", "-cp", jar.toString(), MAIN_CLASS, config.toString());
             nodes.add(SupervisedProcess.of(
-                    name, new NodeProcess.Spec(command, home, home.resolve("console.log"), Map.of())));
+                    name, new BackgroundProcess.Spec(command, home, home.resolve("console.log"), Map.of())));
         }
         return new ZooKeeperEnsemble(nodes, clientPorts);
     }
@@ -98,7 +98,7 @@ final class ZooKeeperEnsemble extends SystemUnderTest {
      * systems, is ignored, because ZooKeeper's client chooses a node at random.
      */
     @Override
-    public IntFunction<Instance> instanceFactory() {
+    public IntFunction<FleetInstance> instanceFactory() {
         return number -> new ZooKeeperInstance(connectString(nodeNames()));
     }
 

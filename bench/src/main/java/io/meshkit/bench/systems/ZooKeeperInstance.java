@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * and watching the children of the service's znode. Any request extends a session, so the keep-alive checks that the
  * instance's znode still exists.
  */
-final class ZooKeeperInstance implements Instance {
+final class ZooKeeperInstance implements FleetInstance {
     private final String connectString;
     private @Nullable ZooKeeper session;
     private boolean closed;

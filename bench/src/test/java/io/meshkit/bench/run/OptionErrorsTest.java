@@ -66,26 +66,28 @@ class OptionErrorsTest {
 
     @Test
     void run_warmupRounds_belowNone() {
-        assertThat(refusal(new RunCommand(), "--warmup-rounds", "-1"))
+        assertThat(refusal(new RunBenchmarkCommand(), "--warmup-rounds", "-1"))
                 .contains("--warmup-rounds: -1 is not between 0 and 1000");
     }
 
     @Test
     void run_untilWarm_needsATime_andNoFixedRounds() {
-        assertThat(refusal(new RunCommand(), "--until-warm=0s")).contains("--until-warm");
-        assertThat(refusal(new RunCommand(), "--until-warm=1m", "--warmup-rounds=1"))
+        assertThat(refusal(new RunBenchmarkCommand(), "--until-warm=0s")).contains("--until-warm");
+        assertThat(refusal(new RunBenchmarkCommand(), "--until-warm=1m", "--warmup-rounds=1"))
                 .contains("Remove --warmup-rounds");
     }
 
     @Test
     void run_trickle_needsSystemsARateAndTime(@TempDir Path out) {
-        assertThat(refusal(new RunCommand(), "--work=trickle")).contains("it needs --systems meshkit");
-        assertThat(refusal(new RunCommand(), "--work=fleet")).contains("it needs --systems meshkit");
-        assertThat(refusal(new RunCommand(), "--work=fleet", "--systems=etcd", "--instances=0", "--out=" + out))
+        assertThat(refusal(new RunBenchmarkCommand(), "--work=trickle")).contains("it needs --systems meshkit");
+        assertThat(refusal(new RunBenchmarkCommand(), "--work=fleet")).contains("it needs --systems meshkit");
+        assertThat(refusal(
+                        new RunBenchmarkCommand(), "--work=fleet", "--systems=etcd", "--instances=0", "--out=" + out))
                 .contains("--instances: 0 is not between");
-        assertThat(refusal(new RunCommand(), "--work=trickle", "--systems=etcd", "--rates=0", "--out=" + out))
+        assertThat(refusal(new RunBenchmarkCommand(), "--work=trickle", "--systems=etcd", "--rates=0", "--out=" + out))
                 .contains("--rates: 0 is not between");
-        assertThat(refusal(new RunCommand(), "--work=trickle", "--systems=etcd", "--window=5ms", "--out=" + out))
+        assertThat(refusal(
+                        new RunBenchmarkCommand(), "--work=trickle", "--systems=etcd", "--window=5ms", "--out=" + out))
                 .contains("at least 1s");
     }
 
@@ -104,7 +106,7 @@ class OptionErrorsTest {
                 "--systems=meshkit --transports=tcp-plain | --transports: transport must be one of"
             })
     void run(String arguments, String message, @TempDir Path out) {
-        assertThat(refusal(new RunCommand(), (arguments + " --out=" + out).split(" (?=--)")))
+        assertThat(refusal(new RunBenchmarkCommand(), (arguments + " --out=" + out).split(" (?=--)")))
                 .contains(message);
     }
 
@@ -123,10 +125,10 @@ class OptionErrorsTest {
 
     @Test
     void duration_forms() {
-        assertThat(OptionValues.parseDuration("500ms")).isEqualTo(Duration.ofMillis(500));
-        assertThat(OptionValues.parseDuration("10s")).isEqualTo(Duration.ofSeconds(10));
-        assertThat(OptionValues.parseDuration("2m")).isEqualTo(Duration.ofMinutes(2));
-        assertThat(OptionValues.parseDuration("0")).isEqualTo(Duration.ZERO);
-        assertThatThrownBy(() -> OptionValues.parseDuration("soon")).hasMessageContaining("'soon'");
+        assertThat(BenchOptionValues.parseDuration("500ms")).isEqualTo(Duration.ofMillis(500));
+        assertThat(BenchOptionValues.parseDuration("10s")).isEqualTo(Duration.ofSeconds(10));
+        assertThat(BenchOptionValues.parseDuration("2m")).isEqualTo(Duration.ofMinutes(2));
+        assertThat(BenchOptionValues.parseDuration("0")).isEqualTo(Duration.ZERO);
+        assertThatThrownBy(() -> BenchOptionValues.parseDuration("soon")).hasMessageContaining("'soon'");
     }
 }

@@ -35,7 +35,7 @@ class ConsulInstanceTest {
     void watch_sendsTheLastIndex_andReportsOnlyChanges() throws IOException {
         int port = serve(passing("a"), passing("a", "b"), passing("b"), new Response(500, "No cluster leader"));
         List<String> changed = new ArrayList<>();
-        try (Instance instance = new ConsulInstance(List.of(port))) {
+        try (FleetInstance instance = new ConsulInstance(List.of(port))) {
             assertThatThrownBy(() -> instance.watch("web", changed::add)).hasMessageContaining("No cluster leader");
         }
         assertThat(changed).containsExactly("a", "b", "a");
@@ -45,8 +45,8 @@ class ConsulInstanceTest {
     @Test
     void keepAlive_unknownSession_isALostLease() throws Exception {
         int port = serve(OK, SESSION, OK, new Response(404, "not found"));
-        try (Instance instance = new ConsulInstance(List.of(port))) {
-            Instance.Lease lease = instance.register("web", "a");
+        try (FleetInstance instance = new ConsulInstance(List.of(port))) {
+            FleetInstance.Lease lease = instance.register("web", "a");
             assertThat(lease.keepAlive()).isTrue();
             assertThat(lease.keepAlive()).isFalse();
         }
@@ -54,8 +54,8 @@ class ConsulInstanceTest {
 
     @Test
     void keepAlive_afterTheServerHasDied_usesTheNextOne() throws Exception {
-        try (Instance instance = new ConsulInstance(List.of(serve(OK, SESSION), serve(OK)))) {
-            Instance.Lease lease = instance.register("web", "a");
+        try (FleetInstance instance = new ConsulInstance(List.of(serve(OK, SESSION), serve(OK)))) {
+            FleetInstance.Lease lease = instance.register("web", "a");
             servers.removeFirst().stop(0);
             assertThatThrownBy(lease::keepAlive).isInstanceOf(IOException.class);
             assertThat(lease.keepAlive()).isTrue();

@@ -89,8 +89,8 @@ class ContendersIT {
         try (SystemUnderTest system = make(which)) {
             system.start();
             try (Driver driver = system.openDriver(DATASET, "", system.nodeNames());
-                    Instance provider = system.instanceFactory().apply(0);
-                    Instance consumer = system.instanceFactory().apply(1)) {
+                    FleetInstance provider = system.instanceFactory().apply(0);
+                    FleetInstance consumer = system.instanceFactory().apply(1)) {
                 untilDone(() -> driver.put(1, 1));
                 Set<String> changed = ConcurrentHashMap.newKeySet();
                 Thread watch = Thread.ofVirtual().start(new FutureTask<>(() -> {
@@ -106,7 +106,7 @@ class ContendersIT {
                 watch.interrupt();
                 assertThat(changed).allMatch(id -> id.matches("o-[0-9]+"));
 
-                Instance.Lease lease = provider.register("orders", "kept");
+                FleetInstance.Lease lease = provider.register("orders", "kept");
                 system.kill(driver.leader());
 
                 assertThat(Await.every(100)

@@ -230,7 +230,7 @@ public final class Session implements AutoCloseable {
                 })
                 .transport(global.transport(streams.environment(), context.transport()));
         if (global.verbose()) {
-            builder.onCall(new CallTrace(streams)::print);
+            builder.onCall(new VerboseCallLog(streams)::print);
         }
         return builder.build();
     }

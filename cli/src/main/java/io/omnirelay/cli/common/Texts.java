@@ -3,8 +3,8 @@ package io.omnirelay.cli.common;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
-import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.input.YamlMessageReader;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class Texts {
         if (file == null) {
             return;
         }
-        MessageReader.readFile(file, streams.in(), builder);
+        YamlMessageReader.readFile(file, streams.in(), builder);
     }
 
     /** Replaces a list field with an option's values, if the option was given. */

@@ -15,7 +15,7 @@ import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.OffSiteReminder;
 import io.omnirelay.internal.files.PlatformFiles;
@@ -56,7 +56,7 @@ public final class ContextCommand {
     }
 
     // An "important" column is one that is kept when the table must be narrowed to fit the terminal.
-    private static final Table<Row> CONTEXTS = Table.<Row>builder()
+    private static final TextTable<Row> CONTEXTS = TextTable.<Row>builder()
             .important("CURRENT", row -> row.current() ? "*" : "")
             .name("NAME", Row::name)
             .text("FILE", row -> row.file() + (Files.exists(row.file()) ? "" : " (missing)"))

@@ -13,7 +13,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ public final class VersionCommand implements Callable<Integer> {
         }
     }
 
-    private static final Table<Row> VERSIONS = Table.<Row>builder()
+    private static final TextTable<Row> VERSIONS = TextTable.<Row>builder()
             .name("COMPONENT", Row::name)
             .important("VERSION", Row::version)
             .text("FEATURE-LEVEL", row -> row.featureLevel() == 0 ? "" : Integer.toString(row.featureLevel()))

@@ -21,7 +21,7 @@ public final class AddressChecks {
      */
     public static Optional<Finding> checkContext(List<Endpoint> context, List<Endpoint> members) {
         return CurrentMembers.areStale(context, members)
-                ? Optional.of(Check.ADDRESSES
+                ? Optional.of(DoctorCheck.ADDRESSES
                         .warning("client.yaml", difference(context, members), "Update its endpoints")
                         .withCommand("omnirelay context refresh"))
                 : Optional.empty();
@@ -35,7 +35,7 @@ public final class AddressChecks {
     public static Optional<Finding> checkRegion(Region region, List<Endpoint> members) {
         List<Endpoint> configuredEndpoints = CurrentMembers.endpoints(region.getNodesList());
         return CurrentMembers.areStale(configuredEndpoints, members)
-                ? Optional.of(Check.ADDRESSES
+                ? Optional.of(DoctorCheck.ADDRESSES
                         .warning(
                                 region.getName(),
                                 "the replication configuration for this region is out of date: "

@@ -45,12 +45,12 @@ public final class CapacityChecks {
                 "hourly quota for the journal (change history)",
                 "limits.principal-journal-bytes-per-hour"));
         if (findings.isEmpty()) {
-            findings.add(Check.CAPACITY.ok("quorum", "there is room for more records"));
+            findings.add(DoctorCheck.CAPACITY.ok("quorum", "there is room for more records"));
         }
         // Automatic removal of deregistered peers is disabled. This is reported as OK, because a warning would change
         // the doctor's exit code merely because the registry was upgraded.
         if (capacity.getLeftPeersAwaitOptIn()) {
-            findings.add(Check.LEFT_PEERS.ok(
+            findings.add(DoctorCheck.LEFT_PEERS.ok(
                     "quorum",
                     "peers that have left are kept; to have them removed after a day, set"
                             + " leases.remove-left-peers to true on every node"));
@@ -61,7 +61,7 @@ public final class CapacityChecks {
     private static List<Finding> checkUsage(StorageUsage usage, String purpose, String setting) {
         return usage.getPrincipalsList().stream()
                 .filter(each -> 100 * each.getBytes() >= WARNING_PERCENT * usage.getBytesMax())
-                .map(each -> Check.CAPACITY.warning(
+                .map(each -> DoctorCheck.CAPACITY.warning(
                         "quorum",
                         each.getPrincipal() + " uses " + Quantity.formatBytes(each.getBytes()) + " of its "
                                 + Quantity.formatBytes(usage.getBytesMax()) + " " + purpose,
@@ -76,7 +76,7 @@ public final class CapacityChecks {
 
     private static Finding warning(RecordCapacity kind) {
         boolean hasConfigurableLimit = List.of("peer", "lease", "certificate").contains(kind.getKind());
-        return Check.CAPACITY.warning(
+        return DoctorCheck.CAPACITY.warning(
                 "quorum",
                 kind.getRecords() + " of at most " + kind.getRecordsMax() + " " + kind.getKind() + " records"
                         + " exist; new ones are refused at the limit",

@@ -91,10 +91,11 @@ public final class CertificateChecks {
         return warningsOrOk(
                 certificates.stream()
                         .filter(validity -> validity.expiresSoon(now, EXPIRY_WARNING_PERIOD, LIFETIME_DIVISOR))
-                        .map(validity -> Check.CERTIFICATE.warning(validity.subject(), validity.describe(now), help))
+                        .map(validity ->
+                                DoctorCheck.CERTIFICATE.warning(validity.subject(), validity.describe(now), help))
                         .toList(),
                 earliestExpiring(certificates)
-                        .map(validity -> Check.CERTIFICATE.ok(validity.subject(), validity.describe(now))));
+                        .map(validity -> DoctorCheck.CERTIFICATE.ok(validity.subject(), validity.describe(now))));
     }
 
     /** Like {@link #checkLeafCertificates}, but for CAs. Duplicates, reported by several members, are dropped. */
@@ -103,7 +104,7 @@ public final class CertificateChecks {
         return warningsOrOk(
                 distinctAuthorities.stream()
                         .filter(validity -> validity.expiresSoon(now, CA_EXPIRY_WARNING_PERIOD, CA_LIFETIME_DIVISOR))
-                        .map(validity -> Check.AUTHORITY.warning(
+                        .map(validity -> DoctorCheck.AUTHORITY.warning(
                                 validity.subject(),
                                 validity.describe(now),
                                 "Replace the CA with omnirelay quorum ca rotate CA."
@@ -111,7 +112,7 @@ public final class CertificateChecks {
                                         + " in docs/operations/certificates.md"))
                         .toList(),
                 earliestExpiring(distinctAuthorities)
-                        .map(validity -> Check.AUTHORITY.ok(validity.subject(), validity.describe(now))));
+                        .map(validity -> DoctorCheck.AUTHORITY.ok(validity.subject(), validity.describe(now))));
     }
 
     private static Optional<Validity> earliestExpiring(List<Validity> certificates) {

@@ -34,9 +34,9 @@ public final class CertificateFiles {
             return CertificateChecks.checkLeafCertificates(
                     List.of(validityOf(subject, description, leafCertificate)), Instant.now(), help);
         } catch (IOException e) {
-            return List.of(Check.CERTIFICATE.unknown(subject, file + " cannot be read: " + FileErrors.reason(e)));
+            return List.of(DoctorCheck.CERTIFICATE.unknown(subject, file + " cannot be read: " + FileErrors.reason(e)));
         } catch (CertificateException e) {
-            return List.of(Check.CERTIFICATE.warning(
+            return List.of(DoctorCheck.CERTIFICATE.warning(
                     subject, file + " holds no certificate", "Replace the file with a PEM certificate."));
         }
     }
@@ -51,9 +51,9 @@ public final class CertificateFiles {
             }
             return CertificateChecks.checkAuthorities(validities, Instant.now());
         } catch (IOException e) {
-            return List.of(Check.AUTHORITY.unknown("quorum", file + " cannot be read: " + FileErrors.reason(e)));
+            return List.of(DoctorCheck.AUTHORITY.unknown("quorum", file + " cannot be read: " + FileErrors.reason(e)));
         } catch (CertificateException e) {
-            return List.of(Check.AUTHORITY.warning(
+            return List.of(DoctorCheck.AUTHORITY.warning(
                     "quorum", file + " holds no certificate", "Replace the file with a PEM certificate."));
         }
     }

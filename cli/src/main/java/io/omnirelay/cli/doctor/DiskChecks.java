@@ -45,14 +45,14 @@ public final class DiskChecks {
         String observation = "a synced write takes " + Quantity.formatDuration(times.median()) + " (median), p99 "
                 + Quantity.formatDuration(times.p99());
         if (times.median().compareTo(MEDIAN_MAX) > 0 || times.p99().compareTo(p99Max) > 0) {
-            return Check.DISK_SPEED.warning(
+            return DoctorCheck.DISK_SPEED.warning(
                     subject,
                     observation
                             + "; the recommended limits are "
                             + Quantity.formatDuration(MEDIAN_MAX) + " and " + Quantity.formatDuration(p99Max),
                     "Move the data to a faster or less busy disk.");
         }
-        return Check.DISK_SPEED.ok(subject, observation);
+        return DoctorCheck.DISK_SPEED.ok(subject, observation);
     }
 
     /**
@@ -65,8 +65,8 @@ public final class DiskChecks {
     public static Finding checkFreeSpace(String subject, long freeBytes, long freeBytesMin) {
         String observation = Quantity.formatBytes(freeBytes) + " free";
         return freeBytes >= 2 * freeBytesMin
-                ? Check.DISK_ROOM.ok(subject, observation)
-                : Check.DISK_ROOM.warning(
+                ? DoctorCheck.DISK_ROOM.ok(subject, observation)
+                : DoctorCheck.DISK_ROOM.warning(
                         subject,
                         observation + "; writes are refused below " + Quantity.formatBytes(freeBytesMin)
                                 + " plus the space reserved for compactions",
@@ -80,12 +80,12 @@ public final class DiskChecks {
      */
     public static Finding checkInodes(String subject, @Nullable Integer usedPercent) {
         if (usedPercent == null) {
-            return Check.DISK_FILES.ok(subject, "no fixed number of inodes");
+            return DoctorCheck.DISK_FILES.ok(subject, "no fixed number of inodes");
         }
         String observation = usedPercent + " % of the inodes used";
         return usedPercent < INODES_USED_PERCENT_MAX
-                ? Check.DISK_FILES.ok(subject, observation)
-                : Check.DISK_FILES.warning(
+                ? DoctorCheck.DISK_FILES.ok(subject, observation)
+                : DoctorCheck.DISK_FILES.warning(
                         subject, observation, "Delete unneeded files of other programs from that disk.");
     }
 
@@ -97,7 +97,7 @@ public final class DiskChecks {
     public static Finding checkFileSystem(String subject, String type) {
         String name = type.toLowerCase(Locale.ROOT);
         if (IN_MEMORY_FILE_SYSTEMS.contains(name)) {
-            return Check.FILE_SYSTEM
+            return DoctorCheck.FILE_SYSTEM
                     .warning(
                             subject,
                             "the data directory is on an in-memory file system (" + name + ")",
@@ -105,7 +105,7 @@ public final class DiskChecks {
                     .withCommand("node.data-dir");
         }
         if (NETWORK_FILE_SYSTEMS.contains(name)) {
-            return Check.FILE_SYSTEM
+            return DoctorCheck.FILE_SYSTEM
                     .warning(
                             subject,
                             "the data directory is on a network file system (" + name
@@ -113,6 +113,6 @@ public final class DiskChecks {
                             "Move it to a local disk, and update this setting")
                     .withCommand("node.data-dir");
         }
-        return Check.FILE_SYSTEM.ok(subject, name);
+        return DoctorCheck.FILE_SYSTEM.ok(subject, name);
     }
 }

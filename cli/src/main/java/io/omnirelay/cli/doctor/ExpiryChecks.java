@@ -9,9 +9,9 @@ public final class ExpiryChecks {
 
     public static Finding check(GetLeaseSummaryResponse summary) {
         if (!summary.getGuardEngaged()) {
-            return Check.EXPIRY.ok("quorum", "the mass-expiry guard holds no peer");
+            return DoctorCheck.EXPIRY.ok("quorum", "the mass-expiry guard holds no peer");
         }
-        return Check.EXPIRY
+        return DoctorCheck.EXPIRY
                 .warning(
                         "quorum",
                         HoldTexts.describe(

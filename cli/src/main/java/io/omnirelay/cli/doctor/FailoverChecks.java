@@ -20,7 +20,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PolicyServiceGrpc;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.output.Names;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class FailoverChecks {
         this.session = session;
         this.clustersById = clusters.stream().collect(Collectors.toMap(Cluster::getId, cluster -> cluster));
         this.rules = new FailoverRules(
-                new Topology(Regions.status(session).getOwn().getReplication()),
+                new Topology(ReplicationStatuses.status(session).getOwn().getReplication()),
                 session.client()
                         .pages(
                                 PolicyServiceGrpc.getListActionPoliciesMethod(),
@@ -112,7 +112,7 @@ public final class FailoverChecks {
         String id = cluster.getId();
         String update = "omnirelay mesh clusters update " + id + " --ticket TICKET";
         if (rules.topology().region(id).isPresent()) {
-            return Check.FAILOVER
+            return DoctorCheck.FAILOVER
                     .warning(
                             id,
                             "automatic failover has no effect: " + ClusterHandlers.describeRegionRule(id),
@@ -120,7 +120,7 @@ public final class FailoverChecks {
                     .withCommand(update + " --failover-mode manual");
         }
         if (!ClusterKind.failsOverAutomatically(cluster)) {
-            return Check.FAILOVER
+            return DoctorCheck.FAILOVER
                     .warning(
                             id,
                             "automatic failover has no effect until unhealthyFor is set",
@@ -129,7 +129,7 @@ public final class FailoverChecks {
         }
         for (String targetId : cluster.getFailoverPolicy().getTargetsList()) {
             if (!clustersById.containsKey(targetId)) {
-                return Check.FAILOVER.warning(
+                return DoctorCheck.FAILOVER.warning(
                         id,
                         "its failover target " + targetId + " does not exist",
                         "Create that cluster, or remove it from the failover targets.");
@@ -138,7 +138,7 @@ public final class FailoverChecks {
         if (cluster.hasFailedOverAt()
                 && !cluster.getReady()
                 && cluster.getChangeKind() == ChangeKind.CHANGE_KIND_EMERGENCY) {
-            return Check.FAILOVER
+            return DoctorCheck.FAILOVER
                     .warning(
                             id,
                             "it is not ready after the failover at " + Names.format(cluster.getFailedOverAt()),
@@ -146,12 +146,12 @@ public final class FailoverChecks {
                     .withCommand(update + " --ready true");
         }
         if (!ClusterKind.isMonitored(cluster)) {
-            return Check.FAILOVER.ok(id, "automatic failover applies once it is active");
+            return DoctorCheck.FAILOVER.ok(id, "automatic failover applies once it is active");
         }
         Optional<String> problem =
                 rules.sourceProblem(cluster, System.currentTimeMillis()).or(() -> targetsProblem(cluster));
         if (problem.isPresent()) {
-            return Check.FAILOVER.warning(
+            return DoctorCheck.FAILOVER.warning(
                     id,
                     "it cannot fail over automatically now: " + problem.get(),
                     "See docs/operations/cluster-failover.md");
@@ -159,19 +159,19 @@ public final class FailoverChecks {
         Map<Boolean, Long> countsByLease =
                 healthyPeers(id).collect(Collectors.partitioningBy(Peer::hasLease, Collectors.counting()));
         if (countsByLease.getOrDefault(false, 0L) > 0) {
-            return Check.FAILOVER.warning(
+            return DoctorCheck.FAILOVER.warning(
                     id,
                     "it has peers without a lease, which count as healthy even after they have died",
                     "Register them with a lease, as mesh run and the SDK do.");
         }
         if (!leases.hasGuardHoldMax() && countsByLease.getOrDefault(true, 0L) > leases.getGuardExpiriesMax()) {
-            return Check.FAILOVER.warning(
+            return DoctorCheck.FAILOVER.warning(
                     id,
                     "it has more than " + leases.getGuardExpiriesMax()
                             + " peers, so the mass-expiry guard would prevent a failover if they all failed at once",
                     "Set leases.expiry-guard-hold-max-ms to more than 0.");
         }
-        return Check.FAILOVER.ok(id, "a target is ready to take over");
+        return DoctorCheck.FAILOVER.ok(id, "a target is ready to take over");
     }
 
     /** Returns why none of the cluster's targets could take over. */

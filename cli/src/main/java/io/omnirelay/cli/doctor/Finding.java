@@ -10,7 +10,8 @@ import java.util.Locale;
  * @param help sentences that say how to fix the problem, without the last period if a command follows; may be empty
  * @param command the command to run or the setting to change; may be empty
  */
-public record Finding(Check check, String subject, Result result, String observation, String help, String command) {
+public record Finding(
+        DoctorCheck check, String subject, Result result, String observation, String help, String command) {
 
     public enum Result {
         WARNING,

@@ -74,7 +74,7 @@ public final class IsolationChecks {
         checks.bindings.forEach(checks::checkLockBinding);
         checks.checkBindingsWithoutPeerRole();
         return checks.findings.isEmpty()
-                ? List.of(Check.ISOLATION.ok("quorum", "no service selects its peers by labels alone"))
+                ? List.of(DoctorCheck.ISOLATION.ok("quorum", "no service selects its peers by labels alone"))
                 : checks.findings;
     }
 
@@ -171,8 +171,11 @@ public final class IsolationChecks {
     private void reportOpen(String subject, String observation, String help, String command) {
         findings.add(
                 bindings.stream().anyMatch(ServiceRules::limitsPeerRoles)
-                        ? Check.ISOLATION.warning(subject, observation, help).withCommand(command)
-                        : Check.ISOLATION.ok(subject, observation + "; before you limit credentials, run: " + command));
+                        ? DoctorCheck.ISOLATION
+                                .warning(subject, observation, help)
+                                .withCommand(command)
+                        : DoctorCheck.ISOLATION.ok(
+                                subject, observation + "; before you limit credentials, run: " + command));
     }
 
     /** Returns one command-line option for each role among the peers that match the selector. */
@@ -201,7 +204,7 @@ public final class IsolationChecks {
     private void checkDnsNameConflict(ServiceStatus service) {
         if (service.getFindingsList().stream()
                 .anyMatch(finding -> finding.getKind() == ServiceFindingKind.SERVICE_FINDING_KIND_NAME_TAKEN)) {
-            findings.add(Check.ISOLATION
+            findings.add(DoctorCheck.ISOLATION
                     .warning(
                             "service " + service.getName(),
                             "its DNS name resolves to another service, whose name differs only in case",
@@ -226,7 +229,7 @@ public final class IsolationChecks {
                 .map(Binding::getId)
                 .toList();
         if (!ids.isEmpty()) {
-            findings.add(Check.ISOLATION.ok(
+            findings.add(DoctorCheck.ISOLATION.ok(
                     "quorum",
                     "these bindings are limited by cluster or labels but not by role, so their holders can register"
                             + " peers"

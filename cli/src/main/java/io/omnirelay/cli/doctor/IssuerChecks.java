@@ -18,12 +18,12 @@ public final class IssuerChecks {
         List<Finding> findings = new ArrayList<>();
         for (MemberAuthorities member : response.getMembersList()) {
             if (!member.getError().isEmpty()) {
-                findings.add(Check.ISSUER.unknown(member.getNode(), member.getError()));
+                findings.add(DoctorCheck.ISSUER.unknown(member.getNode(), member.getError()));
             }
             // These are the reasons why the member cannot update or load its TLS files.
             member.getProblemsList()
                     .forEach(problem -> findings.add(
-                            Check.ISSUER.warning(member.getNode(), problem, "Fix the member's TLS files.")));
+                            DoctorCheck.ISSUER.warning(member.getNode(), problem, "Fix the member's TLS files.")));
         }
         checkKeyHolders(response, AuthorityKind.AUTHORITY_KIND_WORKLOAD, "workload")
                 .ifPresent(findings::add);
@@ -46,13 +46,13 @@ public final class IssuerChecks {
                 .toList();
         return Optional.of(
                 issuingNodes.isEmpty()
-                        ? Check.ISSUER
+                        ? DoctorCheck.ISSUER
                                 .warning(
                                         "quorum",
                                         "no running member can issue or renew " + kindName + " certificates",
                                         "Start a member that has the CA key, or replace the CA")
                                 .withCommand("omnirelay quorum ca rotate " + kindName + " --force")
-                        : Check.ISSUER.ok(
+                        : DoctorCheck.ISSUER.ok(
                                 "quorum", kindName + " certificates are issued by " + String.join(", ", issuingNodes)));
     }
 }

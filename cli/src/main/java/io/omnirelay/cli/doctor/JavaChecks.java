@@ -15,7 +15,7 @@ public final class JavaChecks {
 
     static Finding checkMember(String node, GetQuorumStatusResponse status) {
         if (status.getJavaVersion().isEmpty()) {
-            return Check.JAVA.unknown(
+            return DoctorCheck.JAVA.unknown(
                     node,
                     "the member is too old to report its Java version. Before Java 25.0.5.1, it is exposed to the defect JDK-8392044; upgrade the member");
         }
@@ -29,16 +29,16 @@ public final class JavaChecks {
     private static Finding check(String subject, Runtime.Version java, boolean usesIntrinsic, String optionsVariable) {
         Optional<String> fix = Base64Defect.fixFor(java);
         if (fix.isEmpty()) {
-            return Check.JAVA.ok(subject, "Java " + java);
+            return DoctorCheck.JAVA.ok(subject, "Java " + java);
         }
         String observation = "Java " + java + " has a defect in its Base64 intrinsic (JDK-8392044)";
         return usesIntrinsic
-                ? Check.JAVA
+                ? DoctorCheck.JAVA
                         .warning(
                                 subject,
                                 observation + ", and the intrinsic is enabled",
                                 "Update to Java " + fix.get() + " or newer, or turn the intrinsic off")
                         .withCommand(optionsVariable + "=" + Base64Defect.WORKAROUND)
-                : Check.JAVA.ok(subject, observation + ", which is not in use; Java " + fix.get() + " fixes it");
+                : DoctorCheck.JAVA.ok(subject, observation + ", which is not in use; Java " + fix.get() + " fixes it");
     }
 }

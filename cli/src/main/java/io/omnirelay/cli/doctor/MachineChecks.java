@@ -23,7 +23,7 @@ public final class MachineChecks {
         String observation =
                 Quantity.formatBytes(availableBytes) + " of " + Quantity.formatBytes(totalBytes) + " available";
         if (peakDemand > totalBytes) {
-            return Check.MEMORY
+            return DoctorCheck.MEMORY
                     .warning(
                             MACHINE,
                             observation + "; the nodes on this machine may use up to "
@@ -32,32 +32,34 @@ public final class MachineChecks {
                     .withCommand("OMNIRELAY_SERVER_JAVA_OPTS=-Xmx512m");
         }
         return availableBytes >= AVAILABLE_BYTES_MIN
-                ? Check.MEMORY.ok(MACHINE, observation)
-                : Check.MEMORY.warning(MACHINE, "only " + observation, "Stop other programs, or add memory.");
+                ? DoctorCheck.MEMORY.ok(MACHINE, observation)
+                : DoctorCheck.MEMORY.warning(MACHINE, "only " + observation, "Stop other programs, or add memory.");
     }
 
     /** Returns the most memory, in bytes, that a node with this heap size and these settings may use. */
     public static long peakMemoryBytes(long heap, Map<String, String> settings) {
-        return heap + Settings.numberOrDefault(settings, "storage.block-cache-bytes", 64L << 20) + JVM_OVERHEAD_BYTES;
+        return heap
+                + EffectiveSettings.numberOrDefault(settings, "storage.block-cache-bytes", 64L << 20)
+                + JVM_OVERHEAD_BYTES;
     }
 
     public static Finding checkSwap(String node, long swappedBytes) {
         String observation = Quantity.formatBytes(swappedBytes) + " swapped out";
         return swappedBytes <= SWAPPED_BYTES_MAX
-                ? Check.SWAP.ok(node, observation)
-                : Check.SWAP
+                ? DoctorCheck.SWAP.ok(node, observation)
+                : DoctorCheck.SWAP
                         .warning(node, observation, "Add memory, and reduce swapping")
                         .withCommand("sysctl vm.swappiness=1");
     }
 
     /** Checks that the node's open-file limit covers its connections and storage files. */
     public static Finding checkOpenFiles(String node, long limit, Map<String, String> settings) {
-        long peakDemand = Settings.numberOrDefault(settings, "limits.connections-max", 10_000)
-                + Settings.numberOrDefault(settings, "storage.open-files-max", 512);
+        long peakDemand = EffectiveSettings.numberOrDefault(settings, "limits.connections-max", 10_000)
+                + EffectiveSettings.numberOrDefault(settings, "storage.open-files-max", 512);
         String observation = limit + " open files allowed";
         return limit >= peakDemand
-                ? Check.OPEN_FILES.ok(node, observation)
-                : Check.OPEN_FILES
+                ? DoctorCheck.OPEN_FILES.ok(node, observation)
+                : DoctorCheck.OPEN_FILES
                         .warning(
                                 node,
                                 observation + ", and up to " + peakDemand + " needed",
@@ -70,8 +72,8 @@ public final class MachineChecks {
         long bytes = Math.min(receiveBytesMax, sendBytesMax);
         String observation = "the kernel limits socket buffers to " + Quantity.formatBytes(bytes);
         return bytes >= UdpSockets.HTTP3_BUFFER_BYTES
-                ? Check.SOCKET_BUFFERS.ok(MACHINE, observation)
-                : Check.SOCKET_BUFFERS
+                ? DoctorCheck.SOCKET_BUFFERS.ok(MACHINE, observation)
+                : DoctorCheck.SOCKET_BUFFERS
                         .warning(
                                 MACHINE,
                                 observation + ", and HTTP/3 requests "
@@ -89,13 +91,14 @@ public final class MachineChecks {
      */
     public static Finding checkClockSync(String ntpStatus) {
         return switch (ntpStatus) {
-            case "yes" -> Check.CLOCK_SYNC.ok(MACHINE, "the clock is set by a time service");
+            case "yes" -> DoctorCheck.CLOCK_SYNC.ok(MACHINE, "the clock is set by a time service");
             case "no" ->
-                Check.CLOCK_SYNC
+                DoctorCheck.CLOCK_SYNC
                         .warning(MACHINE, "the clock is not synchronized by NTP", "Enable time synchronization")
                         .withCommand("timedatectl set-ntp true");
             default ->
-                Check.CLOCK_SYNC.unknown(MACHINE, "timedatectl does not report whether the clock is synchronized");
+                DoctorCheck.CLOCK_SYNC.unknown(
+                        MACHINE, "timedatectl does not report whether the clock is synchronized");
         };
     }
 }

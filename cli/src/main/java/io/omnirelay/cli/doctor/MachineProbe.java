@@ -34,7 +34,8 @@ public final class MachineProbe {
         Long available = memory.get("MemAvailable");
         return List.of(
                 total == null || available == null
-                        ? Check.MEMORY.unknown("this machine", "failed to read the memory size from /proc/meminfo")
+                        ? DoctorCheck.MEMORY.unknown(
+                                "this machine", "failed to read the memory size from /proc/meminfo")
                         : MachineChecks.checkMemory(total, available, peakDemandBytes),
                 MachineChecks.checkClockSync(
                         SystemCommand.output("timedatectl", "show", "-p", "NTPSynchronized", "--value")),
@@ -46,7 +47,8 @@ public final class MachineProbe {
             return MachineChecks.checkSocketBuffers(
                     readNumber("/proc/sys/net/core/rmem_max"), readNumber("/proc/sys/net/core/wmem_max"));
         } catch (IOException | NumberFormatException e) {
-            return Check.SOCKET_BUFFERS.unknown("this machine", "failed to read the limits from /proc/sys/net/core");
+            return DoctorCheck.SOCKET_BUFFERS.unknown(
+                    "this machine", "failed to read the limits from /proc/sys/net/core");
         }
     }
 
@@ -62,12 +64,12 @@ public final class MachineProbe {
         Long swappedBytes = readByteSizes(process.resolve("status")).get("VmSwap");
         findings.add(
                 swappedBytes == null
-                        ? Check.SWAP.unknown(node, "failed to read the swap usage from /proc for process " + pid)
+                        ? DoctorCheck.SWAP.unknown(node, "failed to read the swap usage from /proc for process " + pid)
                         : MachineChecks.checkSwap(node, swappedBytes));
         OptionalLong limit = parseOpenFileLimit(readOrEmpty(process.resolve("limits")));
         findings.add(
                 limit.isEmpty()
-                        ? Check.OPEN_FILES.unknown(
+                        ? DoctorCheck.OPEN_FILES.unknown(
                                 node, "failed to read the limit on open files from /proc for process " + pid)
                         : MachineChecks.checkOpenFiles(node, limit.getAsLong(), settings));
         return findings;

@@ -50,7 +50,7 @@ public final class MemberChecks {
         members.stream()
                 .flatMap(member -> member.status().getClockWarningsList().stream())
                 .distinct()
-                .forEach(warning -> findings.add(Check.CLOCK.warning("quorum", warning, "")));
+                .forEach(warning -> findings.add(DoctorCheck.CLOCK.warning("quorum", warning, "")));
         findings.addAll(CertificateChecks.checkMembers(members, now));
         return findings;
     }
@@ -58,7 +58,7 @@ public final class MemberChecks {
     private static Finding checkFreeSpace(String node, GetQuorumStatusResponse status) {
         long freeBytes = status.getDiskFreeBytes();
         if (status.getDiskLow()) {
-            return Check.DISK_ROOM
+            return DoctorCheck.DISK_ROOM
                     .warning(
                             node,
                             "disk low, " + Quantity.formatBytes(freeBytes)
@@ -68,8 +68,8 @@ public final class MemberChecks {
         }
         String observation = Quantity.formatBytes(freeBytes) + " free";
         return freeBytes >= DISK_FREE_BYTES_MIN
-                ? Check.DISK_ROOM.ok(node, observation)
-                : Check.DISK_ROOM.warning(
+                ? DoctorCheck.DISK_ROOM.ok(node, observation)
+                : DoctorCheck.DISK_ROOM.warning(
                         node, "only " + observation + " on its disk", "Free up disk space, or enlarge the disk.");
     }
 
@@ -81,14 +81,14 @@ public final class MemberChecks {
                 String observation = "its disk (" + problem.getPath() + ") " + describe(problem.getKind());
                 findings.putIfAbsent(
                         problem.getNode() + " " + problem.getKindValue(),
-                        Check.DISK_HEALTH.warning(
+                        DoctorCheck.DISK_HEALTH.warning(
                                 problem.getNode(),
                                 observation + ": " + problem.getMessage(),
                                 "See docs/operations/disks.md"));
             }
         }
         return findings.isEmpty()
-                ? List.of(Check.DISK_HEALTH.ok("quorum", "no member reports a slow, stalled or corrupted disk"))
+                ? List.of(DoctorCheck.DISK_HEALTH.ok("quorum", "no member reports a slow, stalled or corrupted disk"))
                 : List.copyOf(findings.values());
     }
 
@@ -110,11 +110,11 @@ public final class MemberChecks {
         long lagEntries = commitIndex - status.getAppliedIndex();
         // "Trouble" is the member's own description of why it cannot serve normally.
         if (!status.getTrouble().isEmpty()) {
-            return Check.LAG.warning(node, status.getTrouble(), "");
+            return DoctorCheck.LAG.warning(node, status.getTrouble(), "");
         }
         return lagEntries <= LAG_ENTRIES_MAX
-                ? Check.LAG.ok(node, "up to date")
-                : Check.LAG
+                ? DoctorCheck.LAG.ok(node, "up to date")
+                : DoctorCheck.LAG
                         .warning(
                                 node,
                                 lagEntries + " log entries behind",
@@ -134,8 +134,8 @@ public final class MemberChecks {
                 .map(QuorumMember::getNode)
                 .toList();
         return nonVoters.isEmpty()
-                ? Check.VOTE.ok("quorum", "every member has a vote")
-                : Check.VOTE
+                ? DoctorCheck.VOTE.ok("quorum", "every member has a vote")
+                : DoctorCheck.VOTE
                         .warning(
                                 String.join(", ", nonVoters),
                                 "not a voting member",
@@ -153,7 +153,7 @@ public final class MemberChecks {
         if (nodesByVersion.size() == 1) {
             GetQuorumStatusResponse firstStatus = members.get(0).status();
             boolean canFinalize = firstStatus.getFeatureLevelMax() > firstStatus.getFeatureLevel();
-            return Check.VERSION.ok(
+            return DoctorCheck.VERSION.ok(
                     "quorum",
                     nodesByVersion.keySet().iterator().next() + ", feature level " + firstStatus.getFeatureLevel()
                             + (canFinalize ? "; once no rollback is needed: omnirelay quorum upgrade finalize" : ""));
@@ -161,7 +161,7 @@ public final class MemberChecks {
         String observation = nodesByVersion.entrySet().stream()
                 .map(version -> version.getKey() + " on " + String.join(", ", version.getValue()))
                 .collect(Collectors.joining("; "));
-        return Check.VERSION.warning(
+        return DoctorCheck.VERSION.warning(
                 "quorum",
                 "the members run different versions: " + observation,
                 members.getFirst().status().getFeatureLevel() < FeatureLevel.OLDEST_SERVED
@@ -176,7 +176,7 @@ public final class MemberChecks {
         @Nullable Duration localOffset = null;
         for (MemberFacts member : members) {
             if (member.clock() == null) {
-                findings.add(Check.CLOCK.unknown(member.node(), "its version does not report its time"));
+                findings.add(DoctorCheck.CLOCK.unknown(member.node(), "its version does not report its time"));
                 continue;
             }
             // A lower bound on the offset between this machine's clock and the member's.
@@ -197,10 +197,10 @@ public final class MemberChecks {
         }
         findings.add(
                 largestSkew.compareTo(MEMBER_CLOCK_SKEW_MAX) > 0
-                        ? Check.CLOCK.warning("quorum", "the clocks differ: " + skewDescription, TIME_SYNC_HINT)
-                        : Check.CLOCK.ok("quorum", "the members' clocks agree"));
+                        ? DoctorCheck.CLOCK.warning("quorum", "the clocks differ: " + skewDescription, TIME_SYNC_HINT)
+                        : DoctorCheck.CLOCK.ok("quorum", "the members' clocks agree"));
         if (localOffset.compareTo(LOCAL_CLOCK_OFFSET_MAX) > 0) {
-            findings.add(Check.CLOCK.warning(
+            findings.add(DoctorCheck.CLOCK.warning(
                     "this machine",
                     "its clock is " + Quantity.formatDuration(localOffset) + " off from the members' clocks",
                     TIME_SYNC_HINT));

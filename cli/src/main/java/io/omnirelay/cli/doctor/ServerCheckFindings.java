@@ -21,7 +21,7 @@ public final class ServerCheckFindings {
     /** @param file the node's configuration file */
     public static List<Finding> of(String node, Path file, CheckSettingsResponse check) {
         if (check.getSettingsCount() == 0) {
-            return List.of(Check.SETTINGS.warning(
+            return List.of(DoctorCheck.SETTINGS.warning(
                     node,
                     "The configuration cannot be used:\n  " + String.join("\n  ", check.getProblemsList()),
                     "Correct " + file + ", or the environment variable that the message mentions."));
@@ -29,7 +29,7 @@ public final class ServerCheckFindings {
         List<Finding> findings = new ArrayList<>(tlsFindings(node, check));
         Stream.concat(check.getProblemsList().stream(), check.getWarningsList().stream())
                 .filter(message -> message.startsWith("members: "))
-                .forEach(message -> findings.add(Check.ADDRESSES.warning(node, message, "")));
+                .forEach(message -> findings.add(DoctorCheck.ADDRESSES.warning(node, message, "")));
         return findings;
     }
 
@@ -37,17 +37,17 @@ public final class ServerCheckFindings {
         List<Finding> findings = new ArrayList<>();
         check.getProblemsList().stream()
                 .filter(problem -> TLS_PROBLEM.matcher(problem).lookingAt())
-                .forEach(problem -> findings.add(Check.TLS.warning(node, problem, "")));
+                .forEach(problem -> findings.add(DoctorCheck.TLS.warning(node, problem, "")));
         check.getNotesList().stream()
                 .filter(note -> note.startsWith(SKIPPED + "tls."))
-                .forEach(note -> findings.add(Check.TLS.unknown(node, note.substring(SKIPPED.length()))));
+                .forEach(note -> findings.add(DoctorCheck.TLS.unknown(node, note.substring(SKIPPED.length()))));
         if (!findings.isEmpty()) {
             return findings;
         }
         String problems = String.join("; ", check.getProblemsList()).replaceAll("\\s+", " ");
         return List.of(
                 problems.isEmpty()
-                        ? Check.TLS.ok(node, "TLS handshakes succeed with its certificate files")
-                        : Check.TLS.unknown(node, "server run --check fails: " + problems));
+                        ? DoctorCheck.TLS.ok(node, "TLS handshakes succeed with its certificate files")
+                        : DoctorCheck.TLS.unknown(node, "server run --check fails: " + problems));
     }
 }

@@ -26,7 +26,7 @@ public final class ShardChecks {
                                     - Timestamps.toMillis(
                                             status.getOldestRelease().getSince())
                             > SLOW_RELEASE_MS) {
-                warnings.add(Check.SHARDS
+                warnings.add(DoctorCheck.SHARDS
                         .warning(
                                 "namespace " + status.getNamespace(),
                                 RebalanceTexts.describe(status.getOldestRelease()),
@@ -34,16 +34,18 @@ public final class ShardChecks {
                         .withCommand("omnirelay mesh shards list --namespace " + status.getNamespace()));
             }
         }
-        return warnings.isEmpty() ? List.of(Check.SHARDS.ok("quorum", "no namespace reports a failure")) : warnings;
+        return warnings.isEmpty()
+                ? List.of(DoctorCheck.SHARDS.ok("quorum", "no namespace reports a failure"))
+                : warnings;
     }
 
     private static Finding warning(RebalanceStatus status) {
         String subject = "namespace " + status.getNamespace();
         return status.getFailingNodeIdsCount() > 0
-                ? Check.SHARDS
+                ? DoctorCheck.SHARDS
                         .warning(subject, status.getDetail(), "Repair or stop the workers that are failing")
                         .withCommand("omnirelay mesh workers list --namespace " + status.getNamespace())
-                : Check.SHARDS
+                : DoctorCheck.SHARDS
                         .warning(subject, status.getDetail(), "Compare the shards' owners and holders")
                         .withCommand("omnirelay mesh shards list --namespace " + status.getNamespace());
     }

@@ -5,8 +5,8 @@ import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.VisibleReads;
 import io.omnirelay.cli.input.Faults;
-import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.input.TextFile;
+import io.omnirelay.cli.input.YamlMessageReader;
 import io.omnirelay.cli.input.YamlText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ public final class MeshFile {
     static boolean read(TextFile text, Faults errors, Visitor visitor) {
         AtomicBoolean isLimited = new AtomicBoolean();
         Map<String, Integer> itemCounts = new HashMap<>();
-        MessageReader reader = new MessageReader(errors);
+        YamlMessageReader reader = new YamlMessageReader(errors);
         BiConsumer<String, Node> itemHandler = (list, node) -> {
             RecordAdapter kind = RecordAdapters.findByListName(list);
             int index = itemCounts.merge(list, 1, Integer::sum) - 1;
@@ -66,7 +66,9 @@ public final class MeshFile {
         YamlText.parse(text, LIST_KEYS, itemHandler, tree -> {
             if (tree instanceof MappingNode mapping) {
                 checkTopLevel(errors, mapping, itemHandler);
-                if (mapping.getValue().stream().map(MessageReader::key).anyMatch(VisibleReads.LIMITED_KEY::equals)) {
+                if (mapping.getValue().stream()
+                        .map(YamlMessageReader::key)
+                        .anyMatch(VisibleReads.LIMITED_KEY::equals)) {
                     isLimited.set(true);
                 }
             } else {
@@ -81,7 +83,7 @@ public final class MeshFile {
     private static void checkTopLevel(Faults errors, MappingNode mapping, BiConsumer<String, Node> itemHandler) {
         Map<String, NodeTuple> entriesByKey = new LinkedHashMap<>();
         for (NodeTuple entry : mapping.getValue()) {
-            String key = MessageReader.key(entry);
+            String key = YamlMessageReader.key(entry);
             if (entriesByKey.put(key, entry) != null) {
                 errors.add(entry.getKeyNode(), key, "duplicate key");
             }
@@ -94,7 +96,7 @@ public final class MeshFile {
             validKeys.add(kind.key());
             NodeTuple list = entriesByKey.remove(kind.key());
             if (list != null) {
-                MessageReader.items(list.getValueNode(), kind.key(), errors)
+                YamlMessageReader.items(list.getValueNode(), kind.key(), errors)
                         .forEach(node -> itemHandler.accept(kind.key(), node));
             }
         }

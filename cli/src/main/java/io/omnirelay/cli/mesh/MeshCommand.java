@@ -28,7 +28,7 @@ import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.StreamedDocument;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Streams.Rows;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.io.PrintStream;
@@ -135,7 +135,7 @@ public final class MeshCommand {
 
     /** Calls a paged list RPC and prints the records as they arrive, as a table or as one JSON or YAML document. */
     public <Q extends Message, R extends Message, E extends Message> int list(
-            MethodDescriptor<Q, R> method, Q request, Class<E> type, Table<E> table, ListFlags flags) {
+            MethodDescriptor<Q, R> method, Q request, Class<E> type, TextTable<E> table, ListFlags flags) {
         try (Session session = session()) {
             list(session, method, request, type, table, flags);
         }
@@ -144,12 +144,17 @@ public final class MeshCommand {
 
     /** Prints a list using the caller's session, for callers that also need that session for other calls. */
     public <Q extends Message, R extends Message, E extends Message> void list(
-            Session session, MethodDescriptor<Q, R> method, Q request, Class<E> type, Table<E> table, ListFlags flags) {
+            Session session,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Class<E> type,
+            TextTable<E> table,
+            ListFlags flags) {
         Format format = global.format();
         Iterator<E> records =
                 session.visible().list(method, request, type).limit(flags.limit).iterator();
         if (format == Format.TABLE) {
-            Table<E>.Printer printer = table.printer(streams());
+            TextTable<E>.Printer printer = table.printer(streams());
             while (records.hasNext() && !streams.out().checkError()) {
                 printer.add(records.next());
             }
@@ -351,7 +356,7 @@ public final class MeshCommand {
         return Timestamps.toMillis(meta.getUpdatedAt());
     }
 
-    private <E> void printRow(Table<E> table, E record) {
+    private <E> void printRow(TextTable<E> table, E record) {
         table.print(List.of(record), streams());
     }
 

@@ -2,7 +2,7 @@ package io.omnirelay.cli.mesh;
 
 import com.google.protobuf.Message;
 import io.omnirelay.cli.common.Masks;
-import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.YamlMessageReader;
 import io.omnirelay.cli.input.YamlText;
 import io.omnirelay.cli.mesh.kinds.FieldOption;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
@@ -47,7 +47,7 @@ public final class RecordFields extends RecordArguments {
                 : YamlText.parse(file, YamlText.read(file, mesh().streams().in()));
         return record -> {
             if (file != null && content != null) {
-                MessageReader.readFile(file, content, record);
+                YamlMessageReader.readFile(file, content, record);
             }
             descriptor.fields().forEach(field -> field.apply(command, record));
         };

@@ -6,7 +6,7 @@ import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionStatus;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.output.Prose;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
@@ -37,7 +37,7 @@ public final class RevocationReach {
 
     private static ListRegionsResponse listRegions(Session session, Streams streams) {
         try {
-            return Regions.list(session);
+            return ReplicationStatuses.list(session);
         } catch (RegistryException e) {
             Prose.wrap(
                     "warning: failed to list the regions: " + e.detail().getMessage()
@@ -82,7 +82,7 @@ public final class RevocationReach {
 
     private boolean mayHaveShared() {
         try {
-            GetReplicationStatusResponse status = Regions.status(session);
+            GetReplicationStatusResponse status = ReplicationStatuses.status(session);
             return status.getOwn().getReplication().getCredentialsShared()
                     || !stillSharing(status).isEmpty();
         } catch (RegistryException e) {
@@ -103,7 +103,7 @@ public final class RevocationReach {
         }
         GetReplicationStatusResponse status;
         try {
-            status = Regions.status(session);
+            status = ReplicationStatuses.status(session);
         } catch (RegistryException e) {
             return others;
         }

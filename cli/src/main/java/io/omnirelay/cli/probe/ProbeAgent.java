@@ -8,7 +8,7 @@ import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeFile;
 import io.meshkit.v1.ProbeResult;
 import io.meshkit.v1.ProbeSpec;
-import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.YamlMessageReader;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.report.Receiver;
@@ -72,7 +72,7 @@ final class ProbeAgent {
 
     /** Reads the probe file and applies it. Returns false if it is unchanged. */
     private boolean load() {
-        ProbeFile file = MessageReader.readFile(
+        ProbeFile file = YamlMessageReader.readFile(
                         configFile.toAbsolutePath().toString(), InputStream.nullInputStream(), ProbeFile.newBuilder())
                 .build();
         if (file.getProbesCount() == 0) {

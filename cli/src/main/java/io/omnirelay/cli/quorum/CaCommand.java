@@ -14,7 +14,7 @@ import io.omnirelay.cli.doctor.IssuerChecks;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.AdminCertificate;
 import io.omnirelay.cli.quorum.files.Layout;
@@ -45,7 +45,7 @@ import picocli.CommandLine.ParentCommand;
 final class CaCommand {
     private record Row(String node, Authority authority) {}
 
-    private static final Table<Row> TABLE = Table.<Row>builder()
+    private static final TextTable<Row> TABLE = TextTable.<Row>builder()
             .text("NODE", Row::node)
             .text("CA", row -> row.authority().getSubject())
             .text("EXPIRES", row -> Timestamps.toString(row.authority().getExpiresAt()))
@@ -70,7 +70,7 @@ final class CaCommand {
                 case JSON -> streams.out().println(Json.indented(response));
                 case YAML -> streams.out().print(Json.yamlWithDefaults(response));
                 case TABLE -> {
-                    Table<Row>.Printer printer = TABLE.printer(streams);
+                    TextTable<Row>.Printer printer = TABLE.printer(streams);
                     response.getMembersList()
                             .forEach(member -> member.getAuthoritiesList()
                                     .forEach(item -> printer.add(new Row(member.getNode(), item))));
@@ -105,13 +105,13 @@ final class CaCommand {
                             description = "Why, for the audit history.")
                     String reason)
             throws IOException, InterruptedException {
-        CaRotation.Kind kind = Stream.of(CaRotation.Kind.values())
+        CaRotationRun.Kind kind = Stream.of(CaRotationRun.Kind.values())
                 .filter(item -> item.toString().equals(name))
                 .findFirst()
                 .orElseThrow(() -> RegistryException.invalid(
                         "CA: '" + name + "' is not a CA of the quorum", "Specify client, workload, member or raft."));
         try (Session session = quorum.session()) {
-            new CaRotation(session, layout(), kind, quorum.streams(), clientsReady, force, reason).run();
+            new CaRotationRun(session, layout(), kind, quorum.streams(), clientsReady, force, reason).run();
         }
         return printResult("the " + kind + " CA was rotated");
     }

@@ -27,7 +27,8 @@ import io.omnirelay.cli.context.VersionCommand;
 import io.omnirelay.cli.doctor.AddressChecks;
 import io.omnirelay.cli.doctor.CapacityChecks;
 import io.omnirelay.cli.doctor.CertificateFiles;
-import io.omnirelay.cli.doctor.Check;
+import io.omnirelay.cli.doctor.DoctorCheck;
+import io.omnirelay.cli.doctor.DoctorReport;
 import io.omnirelay.cli.doctor.ExpiryChecks;
 import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.doctor.Finding;
@@ -35,7 +36,6 @@ import io.omnirelay.cli.doctor.Finding.Result;
 import io.omnirelay.cli.doctor.IsolationChecks;
 import io.omnirelay.cli.doctor.IssuerChecks;
 import io.omnirelay.cli.doctor.JavaChecks;
-import io.omnirelay.cli.doctor.Report;
 import io.omnirelay.cli.doctor.ShardChecks;
 import io.omnirelay.cli.ops.CommandHint;
 import io.omnirelay.cli.ops.members.Addresses;
@@ -43,7 +43,7 @@ import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
@@ -127,7 +127,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 // A client.yaml was selected explicitly but is missing, so this throws.
                 var unused = resolver.requireReadable();
             }
-            findings.add(Check.MAJORITY.unknown(
+            findings.add(DoctorCheck.MAJORITY.unknown(
                     "quorum",
                     QuorumFiles.exist(layout) || !new NodeMarks(layout).nodes().isEmpty()
                             ? "no member can be queried without a client.yaml: run this command where you administer"
@@ -148,10 +148,11 @@ public final class DoctorCommand implements Callable<Integer> {
         LocalChecks localChecks = new LocalChecks(layout, streams.environment(), askRunningNode);
         findings.addAll(localChecks.check(endpoints));
         // A member that runs from a copy of its files is not found as a process, but it is the one that has its ports.
-        findings.removeIf(finding -> finding.check() == Check.PORTS && respondingNodes.contains(finding.subject()));
+        findings.removeIf(
+                finding -> finding.check() == DoctorCheck.PORTS && respondingNodes.contains(finding.subject()));
         // If several nodes run on this machine, drop their passing (WELL) disk findings, because the local checks
         // report on the same disk in more detail.
-        findings.removeIf(finding -> finding.check() == Check.DISK_ROOM
+        findings.removeIf(finding -> finding.check() == DoctorCheck.DISK_ROOM
                 && finding.result() == Result.WELL
                 && localChecks.nodes().size() > 1
                 && localChecks.nodes().contains(finding.subject()));
@@ -213,20 +214,20 @@ public final class DoctorCommand implements Callable<Integer> {
                 + (unseenCount == 0 ? "" : unseenCount + " more are up, ") + view.describeLeader();
         findings.add(
                 view.hasMajority()
-                        ? Check.MAJORITY.ok("quorum", observation)
+                        ? DoctorCheck.MAJORITY.ok("quorum", observation)
                         : LostMembers.of(view)
                                 .lostMajorityWarning()
-                                .orElse(Check.MAJORITY.warning(
+                                .orElse(DoctorCheck.MAJORITY.warning(
                                         "quorum", observation, "Start the members that are down.")));
         for (NodeStatus nodeStatus : view.nodes()) {
             if (nodeStatus.error() != null) {
                 findings.add(unresponsiveWarning(nodeStatus, nodeStatus.error()));
             } else if (nodeStatus.isOnlySeenByLeader()) {
-                findings.add(Check.MEMBER.unknown(
+                findings.add(DoctorCheck.MEMBER.unknown(
                         nodeStatus.node(),
                         "the member responds to the leader, but its own address cannot be reached from here"));
             } else if (!nodeStatus.ready() && !nodeStatus.isCorrupted() && view.hasMajority()) {
-                findings.add(Check.MEMBER
+                findings.add(DoctorCheck.MEMBER
                         .warning(
                                 nodeStatus.node(),
                                 "the member is running, but is not ready to serve",
@@ -239,30 +240,30 @@ public final class DoctorCommand implements Callable<Integer> {
                 .map(NodeStatus::status)
                 .flatMap(status -> status == null ? Stream.empty() : status.getWarningsList().stream())
                 .distinct()
-                .forEach(warning -> findings.add(
-                        (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
+                .forEach(warning -> findings.add((view.isRestoring() ? DoctorCheck.RESTORE : DoctorCheck.ACCESS)
+                        .warning("quorum", warning, "")));
         checkHttp3(session);
         List<Endpoint> members = view.members().isEmpty() ? List.of() : CurrentMembers.fetch(session.client());
         AddressChecks.checkContext(session.context().endpoints(), members).ifPresent(findings::add);
         if (view.isServing()) {
-            run(Check.REPLICATION, () -> checkReplication(session, members));
+            run(DoctorCheck.REPLICATION, () -> checkReplication(session, members));
             run(
-                    Check.CAPACITY,
+                    DoctorCheck.CAPACITY,
                     () -> CapacityChecks.check(session.client().quorum().capacity()));
-            run(Check.ISSUER, () -> IssuerChecks.check(CaCommand.list(session)));
-            run(Check.ISOLATION, () -> IsolationChecks.check(session.client()));
-            run(Check.FAILOVER, () -> FailoverChecks.check(session));
+            run(DoctorCheck.ISSUER, () -> IssuerChecks.check(CaCommand.list(session)));
+            run(DoctorCheck.ISOLATION, () -> IsolationChecks.check(session.client()));
+            run(DoctorCheck.FAILOVER, () -> FailoverChecks.check(session));
             run(
-                    Check.EXPIRY,
+                    DoctorCheck.EXPIRY,
                     () -> List.of(ExpiryChecks.check(session.client().leases().summary())));
-            run(Check.SHARDS, () -> checkShards(session));
+            run(DoctorCheck.SHARDS, () -> checkShards(session));
         }
         return view.isServing();
     }
 
     /** Checks what an application's credential can see: whether the members are reachable and accept it. */
     private void checkWithoutStatus(Session session, QuorumView view, ErrorDetail refusal) {
-        findings.add(Check.MAJORITY.unknown("quorum", refusal.getMessage()));
+        findings.add(DoctorCheck.MAJORITY.unknown("quorum", refusal.getMessage()));
         for (NodeStatus nodeStatus : view.nodes()) {
             if (nodeStatus.error() != null && !nodeStatus.isForbidden()) {
                 findings.add(unresponsiveWarning(nodeStatus, nodeStatus.error()));
@@ -271,12 +272,12 @@ public final class DoctorCommand implements Callable<Integer> {
         checkHttp3(session);
     }
 
-    private void run(Check check, Supplier<List<Finding>> results) {
+    private void run(DoctorCheck check, Supplier<List<Finding>> results) {
         findings.addAll(check.run(results));
     }
 
     private static List<Finding> checkReplication(Session session, List<Endpoint> members) {
-        GetReplicationStatusResponse status = Regions.status(session);
+        GetReplicationStatusResponse status = ReplicationStatuses.status(session);
         String region = status.getOwn().getRegion();
         if (region.isEmpty()) {
             return List.of();
@@ -286,12 +287,12 @@ public final class DoctorCommand implements Callable<Integer> {
                 .filter(candidate -> candidate.getName().equals(region))
                 .forEach(ownRegion ->
                         AddressChecks.checkRegion(ownRegion, members).ifPresent(results::add));
-        List<CommandHint> warnings = Regions.warnings(status);
-        warnings.forEach(warning -> results.add(Check.REPLICATION
+        List<CommandHint> warnings = ReplicationStatuses.warnings(status);
+        warnings.forEach(warning -> results.add(DoctorCheck.REPLICATION
                 .warning(region, warning.onOneLine(), "Check the state of all regions")
                 .withCommand("omnirelay mesh replication status")));
         if (warnings.isEmpty()) {
-            results.add(Check.REPLICATION.ok(region, "all regions answer, and follow the primary"));
+            results.add(DoctorCheck.REPLICATION.ok(region, "all regions answer, and follow the primary"));
         }
         return results;
     }
@@ -308,7 +309,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private static Finding unresponsiveWarning(NodeStatus nodeStatus, ErrorDetail error) {
         CommandHint hint =
                 Objects.requireNonNullElse(nodeStatus.localHint(), CommandHint.ofServerText(error.getHint()));
-        return Check.MEMBER
+        return DoctorCheck.MEMBER
                 .warning(nodeStatus.node(), error.getMessage(), hint.text())
                 .withCommand(hint.command());
     }
@@ -317,7 +318,7 @@ public final class DoctorCommand implements Callable<Integer> {
         try (MeshKitClient client = session.clientWithTransport(TransportMode.HTTP3)) {
             for (Endpoint endpoint : client.endpoints()) {
                 if (endpoint.httpsPort() == 0 || !respondingNodes.contains(endpoint.node())) {
-                    findings.add(Check.UDP.unknown(
+                    findings.add(DoctorCheck.UDP.unknown(
                             endpoint.node(), "the member is unreachable over TCP too, or has no HTTPS port"));
                     continue;
                 }
@@ -326,9 +327,9 @@ public final class DoctorCommand implements Callable<Integer> {
                             QuorumServiceGrpc.getWhoAmIMethod(),
                             WhoAmIRequest.getDefaultInstance(),
                             new CallSettings(QUERY_TIMEOUT, endpoint.node(), false));
-                    findings.add(Check.UDP.ok(endpoint.node(), "it answers by HTTP/3"));
+                    findings.add(DoctorCheck.UDP.ok(endpoint.node(), "it answers by HTTP/3"));
                 } catch (RegistryException e) {
-                    findings.add(Check.UDP
+                    findings.add(DoctorCheck.UDP
                             .warning(
                                     endpoint.node(),
                                     "the member is reachable from here over TCP, but not over HTTP/3 (UDP)",
@@ -352,7 +353,7 @@ public final class DoctorCommand implements Callable<Integer> {
                             ? "Request a new credential from an administrator."
                             : "Remove certificate and key from client.yaml; its token is sufficient."));
         }
-        boolean hasCaFinding = findings.stream().anyMatch(finding -> finding.check() == Check.AUTHORITY);
+        boolean hasCaFinding = findings.stream().anyMatch(finding -> finding.check() == DoctorCheck.AUTHORITY);
         if (context.ca() != null && !hasCaFinding) {
             findings.addAll(CertificateFiles.checkAuthorities(context.ca()));
         }
@@ -361,12 +362,12 @@ public final class DoctorCommand implements Callable<Integer> {
     private void print(boolean isServing) {
         Format format = global.format();
         if (format == Format.TABLE) {
-            Report.print(findings, streams.out());
+            DoctorReport.print(findings, streams.out());
             return;
         }
         boolean isHealthy = isServing && findings.stream().noneMatch(Finding::isWarning);
         Mapping json =
-                Mapping.of("well", isHealthy).with("serves", isServing).with("findings", Report.toJson(findings));
+                Mapping.of("well", isHealthy).with("serves", isServing).with("findings", DoctorReport.toJson(findings));
         streams.out().print(Json.format(format, json));
     }
 }

@@ -10,7 +10,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.quorum.NodeHashes.NodeHash;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.util.List;
@@ -34,7 +34,7 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class HashCommand implements Callable<Integer> {
 
-    private static final Table<NodeHash> TABLE = Table.<NodeHash>builder()
+    private static final TextTable<NodeHash> TABLE = TextTable.<NodeHash>builder()
             .text("NODE", NodeHash::node)
             .number("REVISION", NodeHash::revision)
             .number("RECORDS", nodeHash -> nodeHash.hash().getRecords())
@@ -93,7 +93,7 @@ final class HashCommand implements Callable<Integer> {
         List<NodeHash> hashes = result.hashes();
         boolean diverged = result.diverged();
         if (format == Format.TABLE) {
-            Table<NodeHash>.Printer printer = TABLE.printer(streams);
+            TextTable<NodeHash>.Printer printer = TABLE.printer(streams);
             hashes.forEach(printer::add);
             printer.finish();
             if (diverged) {

@@ -6,7 +6,7 @@ import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.QuorumMemberRecord;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 
 /** Prints the table of {@code quorum members list}, and the next step for each member that has no vote. */
@@ -14,7 +14,7 @@ final class MembersView {
     private MembersView() {}
 
     static void print(ListQuorumMembersResponse response, Streams streams) {
-        Table.<QuorumMember>builder()
+        TextTable.<QuorumMember>builder()
                 .text("NODE", QuorumMember::getNode)
                 .state("ROLE", member -> member.getLeader() ? "leader" : member.getMembership())
                 .state(

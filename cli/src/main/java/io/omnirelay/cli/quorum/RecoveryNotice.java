@@ -5,7 +5,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RenewalCheck;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.RecoveredFiles;
@@ -74,7 +74,8 @@ record RecoveryNotice(
                 .map(Region::getName)
                 .toList();
         if (rejoins()) {
-            return others.contains(Regions.currentEpoch(report.getReplication()).getRegion())
+            return others.contains(ReplicationStatuses.currentEpoch(report.getReplication())
+                            .getRegion())
                     ? List.of()
                     : List.of("This region was the primary at the recovered revision."
                             + " It waits until another region is promoted, and then discards the changes"

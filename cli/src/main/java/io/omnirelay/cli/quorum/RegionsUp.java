@@ -15,7 +15,7 @@ import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.regions.RegionJoining;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.quorum.files.Layout;
@@ -148,7 +148,7 @@ final class RegionsUp {
         String primaryName = regions.names().getFirst();
         try (Session primary = quorum.session(Layout.of(regions, primaryName))) {
             RegionJoining joining = new RegionJoining(primary, streams);
-            if (Regions.status(primary).getOwn().getRegion().isEmpty()) {
+            if (ReplicationStatuses.status(primary).getOwn().getRegion().isEmpty()) {
                 joining.start(primaryName, ReplicationScope.getDefaultInstance(), AUDIT_OPTIONS);
             }
             // Grants each region's administrator access before the followers copy the primary's records, so that every
@@ -181,9 +181,9 @@ final class RegionsUp {
         FailoverEpoch newestEpoch = FailoverEpoch.getDefaultInstance();
         for (String name : nodes.keySet()) {
             try (Session session = quorum.session(Layout.of(regions, name))) {
-                RegionState regionState = Regions.status(session).getOwn();
+                RegionState regionState = ReplicationStatuses.status(session).getOwn();
                 roles.put(name, regionState.getRole());
-                FailoverEpoch epoch = Regions.currentEpoch(regionState.getReplication());
+                FailoverEpoch epoch = ReplicationStatuses.currentEpoch(regionState.getReplication());
                 newestEpoch = epoch.getEpoch() > newestEpoch.getEpoch() ? epoch : newestEpoch;
             }
         }

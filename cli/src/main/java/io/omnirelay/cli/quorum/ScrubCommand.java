@@ -17,7 +17,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class ScrubCommand implements Callable<Integer> {
     private static final long WAIT_MS = 5_000;
     private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
 
-    private static final Table<Scrub> TABLE = Table.<Scrub>builder()
+    private static final TextTable<Scrub> TABLE = TextTable.<Scrub>builder()
             .text("NODE", Scrub::getNode)
             .text("RESULT", scrub -> scrub.getState().name().toLowerCase(Locale.ROOT))
             .number("BYTES", Scrub::getBytesRead)

@@ -2,8 +2,8 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.GetQuorumStatusResponse;
+import io.omnirelay.cli.doctor.DoctorReport;
 import io.omnirelay.cli.doctor.Finding;
-import io.omnirelay.cli.doctor.Report;
 import io.omnirelay.cli.ops.members.Addresses;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
@@ -11,7 +11,7 @@ import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 final class StatusView {
     private static final int HASH_PREFIX_LENGTH = 12;
 
-    private static final Table<NodeStatus> TABLE = Table.<NodeStatus>builder()
+    private static final TextTable<NodeStatus> TABLE = TextTable.<NodeStatus>builder()
             .text("NODE", NodeStatus::node)
             .state("STATE", StatusView::state)
             .state("ROLE", nodeStatus -> text(nodeStatus, GetQuorumStatusResponse::getRole))
@@ -77,7 +77,7 @@ final class StatusView {
     }
 
     private static void printTable(QuorumView view, Streams streams) {
-        Table<NodeStatus>.Printer printer = TABLE.printer(streams);
+        TextTable<NodeStatus>.Printer printer = TABLE.printer(streams);
         view.nodes().forEach(printer::add);
         printer.finish();
         Set<String> hints = new LinkedHashSet<>();
@@ -126,7 +126,7 @@ final class StatusView {
                 view.findings().stream().filter(Finding::isWarning).toList();
         return Mapping.of("ready", ready)
                 .with("leader", view.leader())
-                .with("problems", Report.toJson(problems))
+                .with("problems", DoctorReport.toJson(problems))
                 .with("nodes", view.nodes().stream().map(StatusView::json).toList());
     }
 

@@ -10,7 +10,7 @@ import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -54,7 +54,7 @@ record TopView(TopSample sample, @Nullable TopSample previousSample) {
         }
     }
 
-    private static final Table<Node> NODES = Table.<Node>builder()
+    private static final TextTable<Node> NODES = TextTable.<Node>builder()
             .name("NODE", node -> node.nodeStatus().node())
             .state("STATE", Node::state)
             .important("ROLE", node -> node.nodeStatus().role())
@@ -138,7 +138,7 @@ record TopView(TopSample sample, @Nullable TopSample previousSample) {
                 .orElse(0);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (PrintStream out = new PrintStream(bytes, false, StandardCharsets.UTF_8)) {
-            Table<Node>.Printer printer = NODES.printer(streams.withOut(out), columns);
+            TextTable<Node>.Printer printer = NODES.printer(streams.withOut(out), columns);
             sample.view()
                     .nodes()
                     .forEach(nodeStatus ->

@@ -12,7 +12,7 @@ import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.time.Instant;
@@ -40,7 +40,7 @@ public final class ServerCommand {
     /** One configuration reload of one node. */
     private record Row(String node, SettingsReload reload) {}
 
-    private static final Table<Row> RELOADS = Table.<Row>builder()
+    private static final TextTable<Row> RELOADS = TextTable.<Row>builder()
             .text("NODE", Row::node)
             .text(
                     "TIME",

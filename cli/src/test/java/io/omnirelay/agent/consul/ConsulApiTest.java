@@ -14,11 +14,11 @@ import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Node;
-import io.omnirelay.agent.consul.Instance.Service;
-import io.omnirelay.agent.consul.Instance.Weights;
-import io.omnirelay.agent.consul.http.Reply;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
+import io.omnirelay.agent.consul.CatalogInstance.Service;
+import io.omnirelay.agent.consul.CatalogInstance.Weights;
+import io.omnirelay.agent.consul.http.ConsulResponse;
 import io.omnirelay.agent.consul.http.Request;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.TestPorts;
@@ -117,7 +117,7 @@ class ConsulApiTest {
                             .toList();
         }
 
-        List<Instance> health(String query) {
+        List<CatalogInstance> health(String query) {
             return Fields.parse(get("health/service/" + query).body()).getAsJsonArray().asList().stream()
                     .map(ConsulJson::readInstance)
                     .toList();
@@ -167,7 +167,7 @@ class ConsulApiTest {
         agent.put(REGISTER, "{'name':'a','id':'a:1/ü','port':80,'tags':['" + tag + "','b','b']}");
         agent.put(REGISTER, "{'Name':'a','ID':'a-1--','Meta':{'version':'1.10'},'Weights':{'Passing':7,'Warning':2}}");
 
-        List<Instance> instances = agent.health("a?passing");
+        List<CatalogInstance> instances = agent.health("a?passing");
         assertThat(instances).extracting(each -> each.service().id()).containsExactly("a-1--", "a:1/ü");
         assertThat(instances.get(0).service().weights()).isEqualTo(new Weights(7, 2));
         assertThat(instances.get(0).service().meta()).isEqualTo(Map.of("version", "1.10"));
@@ -266,7 +266,9 @@ class ConsulApiTest {
 
         try (Agent _ = Agent.start(client, "h2", "")) {
             Await.until(() -> agent.health("f").size() == 2);
-            assertThat(agent.health("f?passing")).extracting(Instance::key).containsExactly("h2/kept");
+            assertThat(agent.health("f?passing"))
+                    .extracting(CatalogInstance::key)
+                    .containsExactly("h2/kept");
         }
     }
 
@@ -352,8 +354,10 @@ class ConsulApiTest {
             other.put(REGISTER, "{'Name':'h'}");
             Await.until(() -> other.health("h").size() == 2);
 
-            assertThat(other.health("h")).extracting(Instance::key).containsExactly("h1/h", "h4/h");
-            assertThat(other.health("h?near=_agent")).extracting(Instance::key).containsExactly("h4/h", "h1/h");
+            assertThat(other.health("h")).extracting(CatalogInstance::key).containsExactly("h1/h", "h4/h");
+            assertThat(other.health("h?near=_agent"))
+                    .extracting(CatalogInstance::key)
+                    .containsExactly("h4/h", "h1/h");
         }
     }
 
@@ -375,7 +379,8 @@ class ConsulApiTest {
     private static void publishTwin(PeerPublisher publisher, String address, int port) {
         Service service = ServiceDefinition.parse(Fields.parse("{\"Name\":\"i\",\"Port\":" + port + "}"))
                 .service();
-        Peer peer = PeerRecords.toPeer(new Instance(new Node("twin", address, Map.of()), service, List.of()), "tcp");
+        Peer peer =
+                PeerRecords.toPeer(new CatalogInstance(new Node("twin", address, Map.of()), service, List.of()), "tcp");
         publisher.publish(new PeerPublisher.Desired(peer, null)).join();
     }
 
@@ -384,8 +389,8 @@ class ConsulApiTest {
         Request request = new Request("GET", "/", "/", Map.of(), Map.of(), ByteString.EMPTY, () -> true);
         JsonPrimitive element = new JsonPrimitive("x".repeat(60_000));
 
-        assertThatThrownBy(() ->
-                        Reply.array(request, Stream.generate(() -> element).limit(300)))
+        assertThatThrownBy(() -> ConsulResponse.array(
+                        request, Stream.generate(() -> element).limit(300)))
                 .hasMessageContaining("16 MiB");
     }
 
@@ -402,14 +407,14 @@ class ConsulApiTest {
         Service service =
                 ServiceDefinition.parse(Fields.parse("{\"Name\":\"g\"}")).service();
         Node host = new Node("h1", "10.0.0.1", Map.of());
-        Peer genuine = PeerRecords.toPeer(new Instance(host, service, List.of()), "tcp");
-        Check nodeDown = Listing.NODE_CHECK.with(Instance.CRITICAL, "");
+        Peer genuine = PeerRecords.toPeer(new CatalogInstance(host, service, List.of()), "tcp");
+        Check nodeDown = Listing.NODE_CHECK.with(CatalogInstance.CRITICAL, "");
 
         assertThat(PeerRecords.read(genuine)).isPresent();
         assertThat(PeerRecords.read(genuine.toBuilder().setId("other").build())).isEmpty();
         assertThat(PeerRecords.read(genuine.toBuilder().setRole("other").build()))
                 .isEmpty();
-        assertThat(PeerRecords.read(PeerRecords.toPeer(new Instance(host, service, List.of(nodeDown)), "tcp")))
+        assertThat(PeerRecords.read(PeerRecords.toPeer(new CatalogInstance(host, service, List.of(nodeDown)), "tcp")))
                 .isEmpty();
     }
 

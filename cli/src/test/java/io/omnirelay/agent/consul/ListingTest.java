@@ -23,9 +23,10 @@ class ListingTest {
     })
     void excludedInstance_passesIfOnlyItsAddressIsUnusable(
             String cluster, String subset, String reason, String status) {
-        Instance.Service service = ServiceDefinition.parse(JsonParser.parseString("{\"Name\": \"shop\"}"))
+        CatalogInstance.Service service = ServiceDefinition.parse(JsonParser.parseString("{\"Name\": \"shop\"}"))
                 .service();
-        Instance instance = new Instance(new Instance.Node("host", "127.0.0.1", Map.of()), service, List.of());
+        CatalogInstance instance =
+                new CatalogInstance(new CatalogInstance.Node("host", "127.0.0.1", Map.of()), service, List.of());
         Peer peer = PeerRecords.toPeer(instance, "http").toBuilder()
                 .setStatus(PeerStatus.PEER_STATUS_ALIVE)
                 .setAdminState(PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
@@ -40,7 +41,7 @@ class ListingTest {
                 .setLeftOut(reason);
 
         assertThat(new Listing("shop", resolution.build()).instances(Stream.of(peer), true))
-                .extracting(Instance::status)
+                .extracting(CatalogInstance::status)
                 .containsExactly(status);
     }
 }

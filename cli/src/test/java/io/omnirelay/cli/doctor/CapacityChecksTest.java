@@ -43,6 +43,6 @@ class CapacityChecksTest {
                         .build()))
                 .noneMatch(Finding::isWarning)
                 .extracting(Finding::check)
-                .containsExactly(Check.CAPACITY, Check.LEFT_PEERS);
+                .containsExactly(DoctorCheck.CAPACITY, DoctorCheck.LEFT_PEERS);
     }
 }

@@ -56,13 +56,14 @@ class MachineTest {
 
     @Test
     void probe_ofADirectoryThatIsNotThereYet_leavesNothing(@TempDir Path directory) {
-        List<Finding> findings = new DiskProbe("a", directory.resolve("b/c"), 0, 1_000).probe();
+        List<Finding> findings = new DiskMeasurement("a", directory.resolve("b/c"), 0, 1_000).probe();
 
         assertThat(findings)
                 .extracting(Finding::check)
-                .containsExactly(Check.DISK_ROOM, Check.FILE_SYSTEM, Check.DISK_FILES, Check.DISK_SPEED);
+                .containsExactly(
+                        DoctorCheck.DISK_ROOM, DoctorCheck.FILE_SYSTEM, DoctorCheck.DISK_FILES, DoctorCheck.DISK_SPEED);
         assertThat(findings)
-                .filteredOn(finding -> finding.check() == Check.DISK_SPEED)
+                .filteredOn(finding -> finding.check() == DoctorCheck.DISK_SPEED)
                 .noneMatch(finding -> finding.result() == UNKNOWN);
         assertThat(directory).isEmptyDirectory();
     }
@@ -105,7 +106,7 @@ class MachineTest {
     }
 
     private static List<String> dangerous(String settings) {
-        return Settings.check("a", Settings.parse(settings)).stream()
+        return EffectiveSettings.check("a", EffectiveSettings.parse(settings)).stream()
                 .filter(Finding::isWarning)
                 .map(finding -> finding.observation().split(" ")[0])
                 .toList();

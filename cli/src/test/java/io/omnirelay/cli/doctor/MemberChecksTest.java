@@ -88,7 +88,13 @@ class MemberChecksTest {
         assertThat(findings).allMatch(finding -> finding.result() == Finding.Result.WELL);
         assertThat(findings)
                 .extracting(Finding::check)
-                .contains(Check.DISK_ROOM, Check.LAG, Check.VOTE, Check.VERSION, Check.CLOCK, Check.CERTIFICATE);
+                .contains(
+                        DoctorCheck.DISK_ROOM,
+                        DoctorCheck.LAG,
+                        DoctorCheck.VOTE,
+                        DoctorCheck.VERSION,
+                        DoctorCheck.CLOCK,
+                        DoctorCheck.CERTIFICATE);
     }
 
     @Test
@@ -168,7 +174,8 @@ class MemberChecksTest {
                 .asString()
                 .startsWith("this machine: its clock is 4 min off from the members' clocks");
         assertThat(MemberChecks.check(List.of(new MemberFacts("node-1", status().build(), null)), NOW))
-                .anyMatch(finding -> finding.check() == Check.CLOCK && finding.result() == Finding.Result.UNKNOWN);
+                .anyMatch(
+                        finding -> finding.check() == DoctorCheck.CLOCK && finding.result() == Finding.Result.UNKNOWN);
     }
 
     @Test

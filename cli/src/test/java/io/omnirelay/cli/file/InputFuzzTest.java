@@ -6,9 +6,9 @@ import io.meshkit.testing.FuzzTargets;
 import io.meshkit.v1.TransactRequest;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.Texts;
-import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.input.StructReader;
+import io.omnirelay.cli.input.YamlMessageReader;
 import io.omnirelay.cli.output.JsonPathTemplate;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -59,7 +59,7 @@ public final class InputFuzzTest extends FuzzTargets {
  """),
                 FuzzTarget.ofBytes(
                                 "request-file",
-                                bytes -> MessageReader.readFile(
+                                bytes -> YamlMessageReader.readFile(
                                         "-", new ByteArrayInputStream(bytes), TransactRequest.newBuilder()))
                         .rejectsWith(RegistryException.class)
                         .seeds("""

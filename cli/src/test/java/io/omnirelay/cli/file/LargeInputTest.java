@@ -13,7 +13,7 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.TransactRequest;
 import io.omnirelay.cli.adapters.RecordAdapters;
 import io.omnirelay.cli.common.OversizedMessages;
-import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.YamlMessageReader;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -214,7 +214,7 @@ class LargeInputTest {
     }
 
     private static TransactRequest transaction(String operations) {
-        return MessageReader.readFile(
+        return YamlMessageReader.readFile(
                         "-", input("{\"operations\": [" + operations + "]}"), TransactRequest.newBuilder())
                 .build();
     }

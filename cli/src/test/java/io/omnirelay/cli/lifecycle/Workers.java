@@ -3,8 +3,8 @@ package io.omnirelay.cli.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.jepsen.clock.FakeClock;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Jvm;
-import io.meshkit.process.NodeProcess;
 import io.omnirelay.cli.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,19 +44,19 @@ final class Workers {
         long limit =
                 LIMIT.plus(LIMIT_PER_SEQUENCE.multipliedBy(sequences.size())).toNanos();
         int port = Hosts.Network.of(0).port();
-        List<NodeProcess> workers = new ArrayList<>();
+        List<BackgroundProcess> workers = new ArrayList<>();
         try {
             for (int number = 1; number <= Math.min(count, sequences.size()); number++) {
                 workers.add(start(directory, number, port));
             }
-            for (NodeProcess worker : workers) {
+            for (BackgroundProcess worker : workers) {
                 Duration left = Duration.ofNanos(began + limit - System.nanoTime());
                 assertThat(worker.awaitExit(left) && worker.exitCode() == 0)
                         .as("a worker in %s ends well: %s", directory, worker.lastLines(40))
                         .isTrue();
             }
         } finally {
-            for (NodeProcess worker : workers) {
+            for (BackgroundProcess worker : workers) {
                 var unused = worker.kill();
             }
         }
@@ -72,7 +72,7 @@ final class Workers {
                 .isEmpty();
     }
 
-    private static NodeProcess start(Path directory, int number, int port) throws IOException {
+    private static BackgroundProcess start(Path directory, int number, int port) throws IOException {
         List<String> flags = new ArrayList<>(List.of(Cli.NODE_OPTIONS.split(" ")));
         flags.addAll(List.of("-Xmx1g", "-Dkeystore.pkcs12.keyPbeIterationCount=1"));
         String home = System.getProperty("omnirelay.home");
@@ -84,7 +84,7 @@ final class Workers {
                 new TreeMap<>(FakeClock.create(clock(directory, number)).environment(library()));
         // The file is then read once in each second instead of every other, which halves the wait for a step of time.
         environment.put("FAKETIME_CACHE_DURATION", "0");
-        return NodeProcess.start(new NodeProcess.Spec(
+        return BackgroundProcess.start(new BackgroundProcess.Spec(
                 Jvm.command(
                         flags,
                         Jvm.CLASS_PATH,

@@ -25,7 +25,7 @@ import io.meshkit.v1.WatchSynced;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
 import io.omnirelay.cli.Goldens;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -152,7 +152,7 @@ class WatchCommandTest {
         registry.onStream(
                 "WatchPeers",
                 observer -> observer.onError(
-                        Errors.toGrpc(RegistryException.of(ErrorCode.COMPACTED, "no longer kept", ""))));
+                        GrpcErrors.toGrpc(RegistryException.of(ErrorCode.COMPACTED, "no longer kept", ""))));
         cutAfter("WatchPeers", OPENED, STATE, SYNCED, BOOKMARK);
         Goldens.check(
                 "watch-peers.jsonl",
@@ -213,7 +213,7 @@ class WatchCommandTest {
         registry.onStream(
                 "Watch",
                 observer -> observer.onError(
-                        Errors.toGrpc(RegistryException.of(ErrorCode.COMPACTED, "no longer kept", "begin anew"))));
+                        GrpcErrors.toGrpc(RegistryException.of(ErrorCode.COMPACTED, "no longer kept", "begin anew"))));
         Cli.Result result = cli.run("mesh", "events", "--resume", "t1");
         assertThat(result.exitCode()).isEqualTo(7);
         assertThat(result.err()).contains("COMPACTED");

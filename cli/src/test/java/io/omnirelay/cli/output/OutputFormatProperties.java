@@ -104,7 +104,7 @@ class OutputFormatProperties {
 
     @Property(seed = "47", tries = 200)
     void tablesAndDetails_keepTheirRows_andShowNoControlCharacters(@ForAll("texts") String text) {
-        Table<String> table = Table.<String>builder()
+        TextTable<String> table = TextTable.<String>builder()
                 .name("NAME", row -> "row")
                 .prose("TEXT", row -> row)
                 .build();

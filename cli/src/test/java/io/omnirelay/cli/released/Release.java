@@ -1,7 +1,7 @@
 package io.omnirelay.cli.released;
 
 import com.google.protobuf.Value;
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ public record Release(Path directory) {
 
     /** Uses tar, which keeps the keys private to their owner. */
     public void unpack(String archive, Path scratch) throws IOException {
-        Commands.run("tar", "-xzf", directory.resolve(archive).toString(), "-C", scratch.toString());
+        ExternalPrograms.run("tar", "-xzf", directory.resolve(archive).toString(), "-C", scratch.toString());
     }
 
     List<String> surface(String file) throws IOException {

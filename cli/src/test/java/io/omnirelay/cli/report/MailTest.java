@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.v1.NotifyTargets;
 import io.meshkit.v1.SuiteRun;
-import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.YamlMessageReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class MailTest {
 
     private Receiver mail(String yaml) throws IOException {
         Path file = Files.writeString(directory.resolve("notify.yaml"), yaml);
-        NotifyTargets targets = MessageReader.readFile(
+        NotifyTargets targets = YamlMessageReader.readFile(
                         file.toString(), InputStream.nullInputStream(), NotifyTargets.newBuilder())
                 .clearWebhooks()
                 .build();

@@ -42,7 +42,7 @@ import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.http3.Http3Options;
 import io.omnirelay.transport.server.OmniRelayServer;
@@ -137,7 +137,7 @@ final class RegistryNode implements AutoCloseable {
             observer.onNext(answer.get());
             observer.onCompleted();
         } catch (RegistryException e) {
-            observer.onError(Errors.toGrpc(e));
+            observer.onError(GrpcErrors.toGrpc(e));
         }
     }
 

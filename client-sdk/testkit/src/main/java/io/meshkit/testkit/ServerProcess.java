@@ -71,7 +71,8 @@ final class ServerProcess implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of(java.toString()));
         command.addAll(FLAGS);
         // Uses or records the JVM's ahead-of-time (AOT) cache, which speeds up later starts.
-        AotCache.LaunchOptions launchOptions = AotCache.of(files, home).launchOptions();
+        ServerAotCache.LaunchOptions launchOptions =
+                ServerAotCache.of(files, home).launchOptions();
         command.addAll(launchOptions.flags());
         command.add("-Djava.library.path=" + files.natives());
         command.addAll(List.of(

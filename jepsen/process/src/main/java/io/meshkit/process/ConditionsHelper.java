@@ -27,7 +27,7 @@ final class ConditionsHelper implements AutoCloseable {
     /** Compiles the program, and returns the arguments that precede a command to run it under the conditions. */
     List<String> build(Conditions conditions) throws IOException {
         String program = directory.resolve(PROGRAM).toString();
-        Commands.run("gcc", "-O2", "-o", program, extract(SOURCE));
+        ExternalPrograms.run("gcc", "-O2", "-o", program, extract(SOURCE));
         return List.of(
                 "sh",
                 extract(SCRIPT),

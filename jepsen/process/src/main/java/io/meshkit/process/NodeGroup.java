@@ -37,7 +37,7 @@ public final class NodeGroup implements AutoCloseable {
     public static void awaitReady(
             List<? extends SupervisedProcess> nodes, BooleanSupplier readinessCheck, Duration timeout)
             throws IOException, InterruptedException {
-        boolean isReady = Poller.await(timeout.toMillis(), POLL_INTERVAL.toMillis(), () -> {
+        boolean isReady = ConditionPoller.await(timeout.toMillis(), POLL_INTERVAL.toMillis(), () -> {
             if (readinessCheck.getAsBoolean()) {
                 return true;
             }

@@ -73,14 +73,14 @@ public record Omnirelay(List<String> prefix, Map<String, String> environment) {
     }
 
     /** Runs a command that may fail. */
-    public Commands.Outcome tryRun(String... arguments) throws InterruptedIOException {
-        return Commands.tryRun(builder(arguments), Commands.NO_INPUT, COMMAND_TIMEOUT);
+    public ExternalPrograms.Outcome tryRun(String... arguments) throws InterruptedIOException {
+        return ExternalPrograms.tryRun(builder(arguments), ExternalPrograms.NO_INPUT, COMMAND_TIMEOUT);
     }
 
     /** Starts a command in the background, and appends its output to a file. */
-    public NodeProcess start(Path outputFile, String... arguments) throws IOException {
-        return NodeProcess.start(
-                new NodeProcess.Spec(command(arguments), Path.of("").toAbsolutePath(), outputFile, environment));
+    public BackgroundProcess start(Path outputFile, String... arguments) throws IOException {
+        return BackgroundProcess.start(
+                new BackgroundProcess.Spec(command(arguments), Path.of("").toAbsolutePath(), outputFile, environment));
     }
 
     ProcessBuilder builder(String... arguments) {

@@ -46,7 +46,8 @@ public final class Sandbox implements AutoCloseable {
         ConditionsHelper helper = new ConditionsHelper();
         try {
             List<String> commandPrefix = concat(findUnshareCommand(), helper.build(conditions));
-            Commands.Outcome trial = Commands.tryRun(concat(commandPrefix, List.of("true")), Commands.NO_INPUT);
+            ExternalPrograms.Outcome trial =
+                    ExternalPrograms.tryRun(concat(commandPrefix, List.of("true")), ExternalPrograms.NO_INPUT);
             if (!trial.succeeded()) {
                 throw new IOException(trial.output().strip());
             }
@@ -67,7 +68,7 @@ public final class Sandbox implements AutoCloseable {
         for (List<String> launcher : List.of(List.of("unshare"), List.of("unshare", "--map-root-user"))) {
             List<String> commandPrefix = concat(launcher, UNSHARE_OPTIONS);
             List<String> command = concat(commandPrefix, List.of("ip", "link", "set", "lo", "up"));
-            Commands.Outcome outcome = Commands.tryRun(command, Commands.NO_INPUT);
+            ExternalPrograms.Outcome outcome = ExternalPrograms.tryRun(command, ExternalPrograms.NO_INPUT);
             if (outcome.succeeded()) {
                 return commandPrefix;
             }

@@ -22,7 +22,7 @@ public final class ScratchQuorum implements AutoCloseable {
     private final Path directory;
     private final Path log;
     private final Cleanup cleanup;
-    private @Nullable NodeProcess upProcess;
+    private @Nullable BackgroundProcess upProcess;
     private @Nullable Process watchdog;
     private boolean closed;
 
@@ -65,13 +65,13 @@ public final class ScratchQuorum implements AutoCloseable {
      * @throws IOException with the tail of the command's output, if it failed
      */
     public void up(String... options) throws IOException, InterruptedException {
-        NodeProcess command = beginUp(options);
+        BackgroundProcess command = beginUp(options);
         if (!command.awaitExit(Omnirelay.COMMAND_TIMEOUT) || command.exitCode() != 0) {
             throw new IOException("the quorum did not start; see " + log + ":\n" + command.lastLines(LOG_TAIL_LINES));
         }
     }
 
-    private synchronized NodeProcess beginUp(String... options) throws IOException {
+    private synchronized BackgroundProcess beginUp(String... options) throws IOException {
         if (closed) {
             throw new IOException("the quorum in " + directory + " is closed");
         }

@@ -17,7 +17,7 @@ public abstract class SupervisedProcess {
     private final String id;
     private final Path outputFile;
     private final List<String> unexpectedExits = new ArrayList<>();
-    private @Nullable NodeProcess process;
+    private @Nullable BackgroundProcess process;
     private boolean exitExpected;
     private boolean restartsDisabled;
 
@@ -32,17 +32,17 @@ public abstract class SupervisedProcess {
     }
 
     /** Returns a process that is started with the same spec every time. */
-    public static SupervisedProcess of(String id, NodeProcess.Spec spec) {
+    public static SupervisedProcess of(String id, BackgroundProcess.Spec spec) {
         return new SupervisedProcess(id, spec.outputFile()) {
             @Override
-            protected NodeProcess launch() throws IOException {
-                return NodeProcess.start(spec);
+            protected BackgroundProcess launch() throws IOException {
+                return BackgroundProcess.start(spec);
             }
         };
     }
 
     /** Launches the process. Called with this object's monitor held. */
-    protected abstract NodeProcess launch() throws IOException;
+    protected abstract BackgroundProcess launch() throws IOException;
 
     public String id() {
         return id;
@@ -116,17 +116,17 @@ public abstract class SupervisedProcess {
 
     /** Waits for the exit after {@link #beginStop}, and returns true unless the process had to be killed. */
     public boolean finishStop(Duration grace) throws InterruptedException {
-        NodeProcess currentRun = current();
+        BackgroundProcess currentRun = current();
         return currentRun != null && (currentRun.awaitExit(grace) || !currentRun.kill());
     }
 
     /** Waits for the exit without holding the monitor, and returns false if the timeout passes first. */
     public boolean awaitExit(Duration timeout) throws InterruptedException {
-        NodeProcess currentRun = current();
+        BackgroundProcess currentRun = current();
         return currentRun == null || currentRun.awaitExit(timeout);
     }
 
-    private synchronized @Nullable NodeProcess current() {
+    private synchronized @Nullable BackgroundProcess current() {
         return process;
     }
 
@@ -170,6 +170,6 @@ public abstract class SupervisedProcess {
 
     /** Returns the last lines of the process's output. */
     public String lastLines(int lines) {
-        return NodeProcess.lastLines(outputFile, lines);
+        return BackgroundProcess.lastLines(outputFile, lines);
     }
 }

@@ -37,7 +37,8 @@ class ConditionsIT {
     @BeforeEach
     void requirePrerequisites() throws IOException {
         String check = "test -c /dev/net/tun && command -v gcc && unshare --net ip link";
-        assumeTrue(Commands.tryRun(List.of("sh", "-c", check), "").succeeded(), "needs Linux, root, gcc and ip");
+        assumeTrue(
+                ExternalPrograms.tryRun(List.of("sh", "-c", check), "").succeeded(), "needs Linux, root, gcc and ip");
     }
 
     @Test

@@ -21,7 +21,7 @@ class EndOfOwnerTest {
     @TempDir
     Path directory;
 
-    private NodeProcess owner;
+    private BackgroundProcess owner;
 
     /** Starts what its second argument names, and never closes it. */
     static final class Owner {
@@ -43,11 +43,13 @@ class EndOfOwnerTest {
     private void start(String what) throws Exception {
         List<String> command =
                 Jvm.command(List.of(), Jvm.CLASS_PATH, Owner.class.getName(), List.of(directory.toString(), what));
-        owner = NodeProcess.start(new NodeProcess.Spec(command, directory, directory.resolve("owner.log"), Map.of()));
+        owner = BackgroundProcess.start(
+                new BackgroundProcess.Spec(command, directory, directory.resolve("owner.log"), Map.of()));
     }
 
     private void awaitLastLine(String file, String line) throws InterruptedException {
-        Await.until(() -> NodeProcess.lastLines(directory.resolve(file), 1).equals(line));
+        Await.until(
+                () -> BackgroundProcess.lastLines(directory.resolve(file), 1).equals(line));
     }
 
     private List<ProcessHandle> children() {

@@ -27,6 +27,7 @@ final class Scripts {
     static SupervisedProcess node(Path directory, String id, String script) {
         return SupervisedProcess.of(
                 id,
-                new NodeProcess.Spec(List.of("sh", "-c", script), directory, directory.resolve(id + ".log"), Map.of()));
+                new BackgroundProcess.Spec(
+                        List.of("sh", "-c", script), directory, directory.resolve(id + ".log"), Map.of()));
     }
 }

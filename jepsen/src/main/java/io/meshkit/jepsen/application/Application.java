@@ -6,7 +6,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.Watch;
-import io.meshkit.jepsen.generator.Pacer;
+import io.meshkit.jepsen.generator.RatePacer;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.WatchConfigRequest;
@@ -41,14 +41,14 @@ public final class Application {
     private final MeshKitClient client;
     private final ApplicationReporter reporter;
     private final CounterVerifier counters;
-    private final HeldLeases heldLeases;
+    private final ApplicationLeases heldLeases;
     private final String name;
 
     private Application(MeshKitClient client, ApplicationReporter reporter, CounterVerifier counters, String name) {
         this.client = client;
         this.reporter = reporter;
         this.counters = counters;
-        this.heldLeases = new HeldLeases(client, reporter, name);
+        this.heldLeases = new ApplicationLeases(client, reporter, name);
         this.name = name;
     }
 
@@ -75,7 +75,7 @@ public final class Application {
             write(i, 1);
         }
         reporter.reportReady();
-        Pacer pacer = new Pacer(rate, MAX_RUN_NANOS, CATCH_UP_NANOS, System::nanoTime);
+        RatePacer pacer = new RatePacer(rate, MAX_RUN_NANOS, CATCH_UP_NANOS, System::nanoTime);
         List<Thread> writers = new ArrayList<>();
         for (int i = 0; i < DOCUMENTS; i++) {
             int index = i;

@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.cluster;
 
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,7 +84,7 @@ public final class Node extends SupervisedProcess {
     }
 
     @Override
-    protected NodeProcess launch() throws IOException {
+    protected BackgroundProcess launch() throws IOException {
         Files.createDirectories(directory.resolve("log"));
         List<String> arguments = new ArrayList<>(List.of(
                 "--config",
@@ -96,7 +96,8 @@ public final class Node extends SupervisedProcess {
         }
         List<String> command = new ArrayList<>(commandPrefix);
         command.addAll(distribution.serverCommand(id(), arguments));
-        NodeProcess process = NodeProcess.start(new NodeProcess.Spec(command, directory, console(), environment));
+        BackgroundProcess process =
+                BackgroundProcess.start(new BackgroundProcess.Spec(command, directory, console(), environment));
         if (initialState.equals("new")) {
             initialState = "existing"; // After the first run, an empty data directory means lost data.
         }

@@ -66,8 +66,8 @@ final class FuseFile {
 
     /** Mounts the content over an existing file, and serves it on a daemon thread until this process exits. */
     static void serve(Content content, Path mountPoint) throws IOException {
-        int fuseDescriptor = Libc.open("/dev/fuse", Libc.READ_WRITE);
-        Libc.mount(
+        int fuseDescriptor = DiskSyscalls.open("/dev/fuse", DiskSyscalls.READ_WRITE);
+        DiskSyscalls.mount(
                 "jepsen",
                 mountPoint.toString(),
                 "fuse",
@@ -79,7 +79,7 @@ final class FuseFile {
     private void serve() {
         try {
             while (true) {
-                long length = Libc.read(fuseDescriptor, request);
+                long length = DiskSyscalls.read(fuseDescriptor, request);
                 if (length == -ENODEV) {
                     return; // No longer mounted.
                 }
@@ -103,7 +103,7 @@ final class FuseFile {
                 }
                 int size = error == 0 ? out.position() : REPLY_HEADER_BYTES;
                 out.putInt(0, size).putInt(4, -error).putLong(8, requestId);
-                Libc.write(fuseDescriptor, reply.asSlice(0, size));
+                DiskSyscalls.write(fuseDescriptor, reply.asSlice(0, size));
             }
         } catch (IOException e) {
             throw new IllegalStateException("failed to serve a FUSE request for the simulated disk", e);

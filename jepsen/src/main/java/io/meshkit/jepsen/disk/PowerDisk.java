@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.disk;
 
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,8 +43,8 @@ public final class PowerDisk {
     }
 
     static void format(Path image) throws IOException {
-        Commands.run("truncate", "-s", IMAGE_MEGABYTES + "M", image.toString());
-        Commands.run("mkfs.ext4", "-q", "-F", image.toString());
+        ExternalPrograms.run("truncate", "-s", IMAGE_MEGABYTES + "M", image.toString());
+        ExternalPrograms.run("mkfs.ext4", "-q", "-F", image.toString());
     }
 
     static PowerDisk mountFormatted(Path image, Path mountPoint) throws IOException {
@@ -55,11 +55,11 @@ public final class PowerDisk {
     }
 
     void mount() throws IOException {
-        Commands.run("mount", "-o", "loop", image.toString(), mountPoint.toString());
+        ExternalPrograms.run("mount", "-o", "loop", image.toString(), mountPoint.toString());
     }
 
     void unmount() throws IOException {
-        Commands.run("umount", mountPoint.toString());
+        ExternalPrograms.run("umount", mountPoint.toString());
     }
 
     /** Writes the witness file without syncing it, and cuts the power. */
@@ -78,13 +78,13 @@ public final class PowerDisk {
     }
 
     private static void shutdown(Path directory) throws IOException {
-        int descriptor = Libc.open(directory.toString(), Libc.READ_ONLY);
+        int descriptor = DiskSyscalls.open(directory.toString(), DiskSyscalls.READ_ONLY);
         try {
-            if (!Libc.ioctl(descriptor, SHUTDOWN, WITHOUT_LOG_FLUSH)) {
+            if (!DiskSyscalls.ioctl(descriptor, SHUTDOWN, WITHOUT_LOG_FLUSH)) {
                 throw new IOException("the file system in " + directory + " cannot be shut down");
             }
         } finally {
-            Libc.close(descriptor);
+            DiskSyscalls.close(descriptor);
         }
     }
 }

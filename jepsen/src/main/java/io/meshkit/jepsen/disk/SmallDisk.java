@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.disk;
 
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,7 +24,8 @@ public final class SmallDisk {
     /** Mounts a new disk on an empty or missing directory. */
     public static SmallDisk mount(Path mountPoint, int megabytes) throws IOException {
         Files.createDirectories(mountPoint);
-        Commands.run("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m,mode=700", "jepsen", mountPoint.toString());
+        ExternalPrograms.run(
+                "mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m,mode=700", "jepsen", mountPoint.toString());
         return new SmallDisk(mountPoint.resolve("jepsen-filler"));
     }
 

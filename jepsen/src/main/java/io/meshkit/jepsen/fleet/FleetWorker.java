@@ -3,7 +3,7 @@ package io.meshkit.jepsen.fleet;
 import io.meshkit.jepsen.cluster.Distribution;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.History;
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ public final class FleetWorker extends SupervisedProcess {
     }
 
     @Override
-    protected NodeProcess launch() throws IOException {
+    protected BackgroundProcess launch() throws IOException {
         int startNumber = historyFiles.size() + 1;
         String name = id() + "." + startNumber;
         Path history = logDirectory.resolve(name + ".jsonl");
@@ -64,7 +64,8 @@ public final class FleetWorker extends SupervisedProcess {
                                 Long.toString(workerNumber * PROCESS_NUMBERS_PER_WORKER
                                         + startNumber * PROCESS_NUMBERS_PER_START),
                                 history.toString())));
-        NodeProcess process = NodeProcess.start(new NodeProcess.Spec(command, logDirectory, console(), Map.of()));
+        BackgroundProcess process =
+                BackgroundProcess.start(new BackgroundProcess.Spec(command, logDirectory, console(), Map.of()));
         historyFiles.add(history);
         return process;
     }

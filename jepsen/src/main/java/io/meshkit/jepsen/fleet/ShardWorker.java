@@ -17,7 +17,7 @@ import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
 import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.workload.Completion;
-import io.meshkit.jepsen.workload.Documents;
+import io.meshkit.jepsen.workload.DocumentRegisters;
 import io.meshkit.jepsen.workload.OwnedShards;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.MutationOptions;
@@ -212,7 +212,7 @@ public final class ShardWorker implements ShardHandler {
         history.append(process, EventType.INVOKE, WRITE, shard.id(), writtenValue, details);
         var unused = client.callAsync(
                         ConfigServiceGrpc.getPatchConfigMethod(),
-                        Documents.patch(
+                        DocumentRegisters.patch(
                                 shard.id(),
                                 writtenValue,
                                 fencedOptions.toBuilder()

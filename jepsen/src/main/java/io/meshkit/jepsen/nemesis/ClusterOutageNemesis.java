@@ -2,7 +2,7 @@ package io.meshkit.jepsen.nemesis;
 
 import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.workload.StandbyWorkload;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.GetClusterRequest;
@@ -41,7 +41,8 @@ record ClusterOutageNemesis() implements Nemesis {
     public Injection inject(FaultContext context) {
         setLabels(context, Map.of(StandbyWorkload.SILENT_LABEL, "true"));
         return new Injection(StandbyWorkload.MAIN, () -> {
-            boolean failedOver = Poller.await(TIMEOUT.toMillis(), POLL_INTERVAL_MS, () -> isStandbyActive(context));
+            boolean failedOver =
+                    ConditionPoller.await(TIMEOUT.toMillis(), POLL_INTERVAL_MS, () -> isStandbyActive(context));
             setLabels(context, Map.of());
             return Evidence.of("the standby is active", failedOver ? 1 : 0);
         });

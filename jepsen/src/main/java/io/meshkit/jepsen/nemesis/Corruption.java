@@ -4,7 +4,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.jepsen.checker.registry.DiskToleranceChecker;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.BitFlip;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.v1.Scrub;
 import io.meshkit.v1.ScrubServiceGrpc;
@@ -79,7 +79,7 @@ final class Corruption {
 
     private static boolean awaitRecovery(FaultContext context, Node node) throws InterruptedException {
         // Stop polling early if the node has exited, which counts as a failure to recover.
-        return Poller.await(
+        return ConditionPoller.await(
                         WipeNemesis.RECOVERY_TIMEOUT_MS,
                         POLL_INTERVAL_MS,
                         () -> !node.isRunning()

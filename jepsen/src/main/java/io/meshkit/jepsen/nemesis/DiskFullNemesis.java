@@ -3,7 +3,7 @@ package io.meshkit.jepsen.nemesis;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.SmallDisk;
 import io.meshkit.jepsen.os.Capability;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -78,7 +78,7 @@ final class DiskFullNemesis implements Nemesis {
     }
 
     private static void awaitDiskFullError(Node node, long logOffset) throws IOException, InterruptedException {
-        Poller.await(
+        ConditionPoller.await(
                 DETECTION_TIMEOUT_MS,
                 POLL_INTERVAL_MS,
                 () -> !node.isRunning() || countDiskFullLines(node, logOffset) != 0);

@@ -4,7 +4,7 @@ import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.SmallDisk;
 import io.meshkit.jepsen.os.Capability;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import java.io.IOException;
 import java.util.List;
@@ -59,7 +59,7 @@ final class DiskLowNemesis implements Nemesis {
         }
         Node node = target.node();
         SmallDisk disk = target.disk();
-        boolean isLeader = LeadershipTransfer.transferTo(context.cluster(), node);
+        boolean isLeader = LeaderMove.transferTo(context.cluster(), node);
         disk.fillTo(FREE_BYTES_LEFT);
         // The lambda runs later, to heal the fault and collect the evidence.
         return new Injection(node.id() + (isLeader ? ", the leader" : ""), () -> {
@@ -71,7 +71,7 @@ final class DiskLowNemesis implements Nemesis {
     }
 
     private static boolean awaitDiskLowStatus(Cluster cluster, Node node, boolean low) throws InterruptedException {
-        return Poller.await(STATUS_TIMEOUT_MS, POLL_INTERVAL_MS, () -> {
+        return ConditionPoller.await(STATUS_TIMEOUT_MS, POLL_INTERVAL_MS, () -> {
             GetQuorumStatusResponse status = cluster.queryStatuses().get(node.id());
             return status != null && status.getDiskLow() == low;
         });

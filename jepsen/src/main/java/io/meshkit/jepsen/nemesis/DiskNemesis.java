@@ -134,7 +134,7 @@ final class DiskNemesis implements Nemesis {
                 .filter(node -> !kind.delaysSyncs() || context.disks().tearingDisk(node) != null)
                 .toList();
         if (targetsLeader && !eligibleNodes.isEmpty()) {
-            LeadershipTransfer.transferToAnyOf(cluster, eligibleNodes);
+            LeaderMove.transferToAnyOf(cluster, eligibleNodes);
         }
         String leader = cluster.leader();
         List<Node> candidates = eligibleNodes.stream()

@@ -3,7 +3,7 @@ package io.meshkit.jepsen.nemesis;
 import io.meshkit.api.RegistryException;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import io.meshkit.v1.CreateSnapshotRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
 import java.io.IOException;
@@ -129,7 +129,7 @@ record InstallNemesis() implements Nemesis {
                 List<Node> others = cluster.nodesExcept(leader).stream()
                         .filter(node -> node != follower)
                         .toList();
-                await(TRANSFER_TIMEOUT_MS, () -> LeadershipTransfer.transferTo(cluster, others.getFirst()));
+                await(TRANSFER_TIMEOUT_MS, () -> LeaderMove.transferTo(cluster, others.getFirst()));
             }
             case IS_KILLED -> cluster.node(leader).kill();
             case IS_PAUSED -> cluster.node(leader).pause();
@@ -179,9 +179,9 @@ record InstallNemesis() implements Nemesis {
         }
     }
 
-    private static boolean await(long timeoutMs, Poller.Condition<IOException> condition)
+    private static boolean await(long timeoutMs, ConditionPoller.Condition<IOException> condition)
             throws IOException, InterruptedException {
-        return Poller.await(timeoutMs, POLL_INTERVAL_MS, condition);
+        return ConditionPoller.await(timeoutMs, POLL_INTERVAL_MS, condition);
     }
 
     /** Returns positive evidence only if the follower installed a checkpoint and the leader changed. */

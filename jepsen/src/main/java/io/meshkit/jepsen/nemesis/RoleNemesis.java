@@ -7,7 +7,7 @@ import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.history.JsonObjects;
 import io.meshkit.jepsen.os.Capability;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import java.io.IOException;
@@ -124,7 +124,7 @@ record RoleNemesis(Kind kind, boolean targetsLeader) implements Nemesis {
      * then fail the test.
      */
     private static void awaitOtherLeader(Cluster cluster, String formerLeader) throws InterruptedException {
-        Poller.await(
+        ConditionPoller.await(
                 READY_TIMEOUT.toMillis(),
                 POLL_INTERVAL_MS,
                 () -> cluster.ids().stream().anyMatch(id -> !id.equals(formerLeader) && isLeader(cluster, id)));

@@ -5,7 +5,7 @@ import io.meshkit.jepsen.disk.TearingDisk;
 import io.meshkit.jepsen.disk.TearingDisk.TornWriteCounts;
 import io.meshkit.jepsen.disk.VolatileDisk;
 import io.meshkit.jepsen.os.Capability;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,7 +53,7 @@ record TornWriteNemesis() implements Nemesis {
                 victims.values().stream().map(TearingDisk::device).toList();
         victims.keySet().forEach(Node::expectExit);
         devices.forEach(VolatileDisk::failAtNextSync);
-        Poller.await(SYNC_TIMEOUT_MS, 1, () -> devices.stream().anyMatch(VolatileDisk::isFailing));
+        ConditionPoller.await(SYNC_TIMEOUT_MS, 1, () -> devices.stream().anyMatch(VolatileDisk::isFailing));
         victims.keySet().forEach(Node::beginKill); // Kill the nodes first, so that they cannot react to the I/O errors.
         devices.forEach(VolatileDisk::cutPower);
         for (Node node : victims.keySet()) {

@@ -28,7 +28,7 @@ record TransferNemesis() implements Nemesis {
             formerLeader = context.cluster().leader();
             Node target = context.pick(context.cluster().nodesExcept(formerLeader));
             newLeader = target.id();
-            transferred = !formerLeader.isEmpty() && LeadershipTransfer.transferTo(context.cluster(), target);
+            transferred = !formerLeader.isEmpty() && LeaderMove.transferTo(context.cluster(), target);
             if (!transferred) {
                 Thread.sleep(RETRY_INTERVAL_MS);
             }

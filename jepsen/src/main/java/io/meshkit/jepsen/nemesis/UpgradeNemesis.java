@@ -113,7 +113,7 @@ final class UpgradeNemesis implements Nemesis {
     /** Makes a node of that version the leader for a while, and returns false if that fails. */
     private boolean letVersionLead(Cluster cluster, boolean isNewer) throws InterruptedException {
         List<Node> members = nodesWithVersion(cluster, isNewer);
-        if (members.isEmpty() || !LeadershipTransfer.transferToAnyOf(cluster, members)) {
+        if (members.isEmpty() || !LeaderMove.transferToAnyOf(cluster, members)) {
             return false;
         }
         Thread.sleep(MIN_LEADERSHIP_MS);

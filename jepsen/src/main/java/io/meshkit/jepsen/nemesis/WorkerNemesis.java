@@ -7,7 +7,7 @@ import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.fleet.FleetWorker;
 import io.meshkit.jepsen.os.Capability;
 import io.meshkit.jepsen.workload.OwnedShards;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerMutationResponse;
@@ -137,7 +137,7 @@ record WorkerNemesis(Kind kind) implements Nemesis {
     }
 
     private static boolean awaitDrained(FaultContext context, String peer) throws InterruptedException {
-        return Poller.await(CALL_TIMEOUT.toMillis(), POLL_INTERVAL_MS, () -> {
+        return ConditionPoller.await(CALL_TIMEOUT.toMillis(), POLL_INTERVAL_MS, () -> {
             try {
                 return context.cluster().adminClient().peers().get(peer).getAdminState()
                         == PeerAdminState.PEER_ADMIN_STATE_DRAINED;

@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.net;
 
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,12 +36,12 @@ public final class Network implements AutoCloseable {
     public static Network create(List<String> nodes) throws IOException, InterruptedException {
         Network network = new Network();
         try {
-            Commands.run("ip", "link", "set", "lo", "up");
+            ExternalPrograms.run("ip", "link", "set", "lo", "up");
             Files.writeString(Path.of(FORWARDING), "1");
             for (int i = 1; i <= nodes.size(); i++) {
                 network.add(nodes.get(i - 1), i);
             }
-            Commands.run(List.of("nft", "-f", "-"), NftRules.tableDefinition());
+            ExternalPrograms.run(List.of("nft", "-f", "-"), NftRules.tableDefinition());
             return network;
         } catch (IOException | InterruptedException | RuntimeException e) {
             network.close();
@@ -66,9 +66,9 @@ public final class Network implements AutoCloseable {
         addresses.put(node, subnet + ".10");
         String hostInterface = "n" + number;
         String pid = Long.toString(holder.pid());
-        Commands.run("ip", "link", "add", hostInterface, "type", "veth", "peer", "name", "eth0", "netns", pid);
-        Commands.run("ip", "addr", "add", subnet + ".1/24", "dev", hostInterface);
-        Commands.run("ip", "link", "set", hostInterface, "up");
+        ExternalPrograms.run("ip", "link", "add", hostInterface, "type", "veth", "peer", "name", "eth0", "netns", pid);
+        ExternalPrograms.run("ip", "addr", "add", subnet + ".1/24", "dev", hostInterface);
+        ExternalPrograms.run("ip", "link", "set", hostInterface, "up");
         runInNamespace(node, "ip", "link", "set", "lo", "up");
         runInNamespace(node, "ip", "addr", "add", subnet + ".10/24", "dev", "eth0");
         runInNamespace(node, "ip", "link", "set", "eth0", "up");
@@ -91,7 +91,7 @@ public final class Network implements AutoCloseable {
     private String runInNamespace(String node, String... command) throws IOException {
         List<String> fullCommand = new ArrayList<>(commandPrefix(node));
         fullCommand.addAll(List.of(command));
-        return Commands.run(fullCommand, Commands.NO_INPUT);
+        return ExternalPrograms.run(fullCommand, ExternalPrograms.NO_INPUT);
     }
 
     /** Returns the prefix that runs a command in the node's namespace. It execs the command, keeping the pid. */
@@ -110,7 +110,7 @@ public final class Network implements AutoCloseable {
 
     /** Drops all packets on these links, replacing the previous set. */
     public void block(Collection<Link> links) throws IOException {
-        Commands.run(List.of("nft", "-f", "-"), NftRules.block(links, addresses()));
+        ExternalPrograms.run(List.of("nft", "-f", "-"), NftRules.block(links, addresses()));
     }
 
     /**
@@ -118,17 +118,17 @@ public final class Network implements AutoCloseable {
      * calls in the opposite direction work.
      */
     public void blockRequests(Collection<Link> links) throws IOException {
-        Commands.run(List.of("nft", "-f", "-"), NftRules.blockRequests(links, addresses()));
+        ExternalPrograms.run(List.of("nft", "-f", "-"), NftRules.blockRequests(links, addresses()));
     }
 
     /** Drops this percentage of the packets on these links, replacing the previous set. */
     public void setPacketLoss(Collection<Link> links, int percent) throws IOException {
-        Commands.run(List.of("nft", "-f", "-"), NftRules.packetLoss(links, addresses(), percent));
+        ExternalPrograms.run(List.of("nft", "-f", "-"), NftRules.packetLoss(links, addresses(), percent));
     }
 
     /** Drops all packets from and to these hosts, replacing the previous set. */
     public void isolate(Collection<String> names) throws IOException {
-        Commands.run(List.of("nft", "-f", "-"), NftRules.isolate(names, addresses()));
+        ExternalPrograms.run(List.of("nft", "-f", "-"), NftRules.isolate(names, addresses()));
     }
 
     /**
@@ -137,16 +137,17 @@ public final class Network implements AutoCloseable {
      * @param nodes the nodes whose connections to others are affected, besides those of the test's own clients
      */
     public void silenceConnections(Collection<String> nodes) throws IOException {
-        StringBuilder connections = new StringBuilder(Commands.run("ss", "-Htun"));
+        StringBuilder connections = new StringBuilder(ExternalPrograms.run("ss", "-Htun"));
         for (String node : nodes) {
             connections.append('\n').append(runInNamespace(node, "ss", "-Htun"));
         }
-        Commands.run(List.of("nft", "-f", "-"), NftRules.silence(NftRules.parseClientSockets(connections.toString())));
+        ExternalPrograms.run(
+                List.of("nft", "-f", "-"), NftRules.silence(NftRules.parseClientSockets(connections.toString())));
     }
 
     /** Ends {@link #silenceConnections}, and returns the number of packets that it has ever dropped. */
     public long endSilence() throws IOException {
-        Commands.run(List.of("nft", "-f", "-"), NftRules.silence(List.of()));
+        ExternalPrograms.run(List.of("nft", "-f", "-"), NftRules.silence(List.of()));
         return readCounter("silent");
     }
 
@@ -207,7 +208,7 @@ public final class Network implements AutoCloseable {
     }
 
     private static long readCounter(String counter) throws IOException {
-        return NftRules.parsePacketCount(Commands.run("nft", "-j", "list", "counters"), counter);
+        return NftRules.parsePacketCount(ExternalPrograms.run("nft", "-j", "list", "counters"), counter);
     }
 
     /** Removes the links. */

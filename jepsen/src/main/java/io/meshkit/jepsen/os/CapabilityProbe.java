@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.os;
 
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
@@ -49,8 +49,8 @@ public final class CapabilityProbe {
     /** Runs the probe. Must be called inside the sandbox. */
     public static Capabilities detect() throws IOException {
         String faketimeLibrary = Libraries.findFaketime().map(Object::toString).orElse("");
-        Commands.Outcome outcome =
-                Commands.tryRun(List.of("sh", "-c", SCRIPT, "probe", faketimeLibrary), Commands.NO_INPUT);
+        ExternalPrograms.Outcome outcome = ExternalPrograms.tryRun(
+                List.of("sh", "-c", SCRIPT, "probe", faketimeLibrary), ExternalPrograms.NO_INPUT);
         return parse(outcome.output());
     }
 

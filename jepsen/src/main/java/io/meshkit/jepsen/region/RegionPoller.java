@@ -1,7 +1,7 @@
 package io.meshkit.jepsen.region;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,7 +28,7 @@ final class RegionPoller {
             throws IOException, InterruptedException {
         AtomicReference<T> lastResult = new AtomicReference<>();
         AtomicReference<Object> lastOutcome = new AtomicReference<>("");
-        boolean found = Poller.await(TIMEOUT.toMillis(), POLL_INTERVAL_MS, () -> {
+        boolean found = ConditionPoller.await(TIMEOUT.toMillis(), POLL_INTERVAL_MS, () -> {
             try {
                 T result = call.get();
                 lastResult.set(result);

@@ -7,7 +7,7 @@ import com.google.gson.JsonPrimitive;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
 import io.meshkit.jepsen.history.JsonObjects;
-import io.meshkit.jepsen.workload.Documents;
+import io.meshkit.jepsen.workload.DocumentRegisters;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ConfigDocument;
@@ -83,7 +83,8 @@ final class RegionRecorder {
                 () -> region.admin().call(ConfigServiceGrpc.getListConfigMethod(), request));
         JsonObject state = new JsonObject();
         for (ConfigDocument document : page.getConfigsList()) {
-            state.add(document.getName().substring(Documents.PREFIX.length()), Documents.value(document));
+            state.add(
+                    document.getName().substring(DocumentRegisters.PREFIX.length()), DocumentRegisters.value(document));
         }
         JsonObject value = JsonObjects.of("rev", page.getReadInfo().getRevision(), "state", state);
         append(isFinal ? "last-records" : "records", region, value);
@@ -111,7 +112,7 @@ final class RegionRecorder {
             json.add("before", toJson(entry.getOrigin().getBefore()));
             json.add("after", toJson(entry.getOrigin().getAfter()));
             json.addProperty("request", entry.getRequestId());
-            json.add("changes", Documents.RECORDS.changes(entry));
+            json.add("changes", DocumentRegisters.RECORDS.changes(entry));
         }
         return json;
     }

@@ -8,10 +8,10 @@ import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.jepsen.client.Outcome;
-import io.meshkit.jepsen.generator.Pacer;
+import io.meshkit.jepsen.generator.RatePacer;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
-import io.meshkit.jepsen.workload.Documents;
+import io.meshkit.jepsen.workload.DocumentRegisters;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.DeleteConfigRequest;
@@ -86,7 +86,7 @@ public final class RegionWriters implements AutoCloseable {
     private void start(String clientName, MeshKitClient client, double rate, int concurrency, AtomicLong successCount) {
         clients.add(client);
         // Paces the writes without a time limit. A write that is more than a second late is skipped.
-        Pacer pacer = new Pacer(rate, Long.MAX_VALUE, System::nanoTime);
+        RatePacer pacer = new RatePacer(rate, Long.MAX_VALUE, System::nanoTime);
         pacer.dropIfOverdueBy(Duration.ofSeconds(1));
         for (int i = 0; i < concurrency; i++) {
             threads.add(Thread.ofPlatform()
@@ -128,9 +128,10 @@ public final class RegionWriters implements AutoCloseable {
                             ConfigServiceGrpc.getDeleteConfigMethod(),
                             DeleteConfigRequest.newBuilder()
                                     .setOptions(options)
-                                    .setName(Documents.PREFIX + key)
+                                    .setName(DocumentRegisters.PREFIX + key)
                                     .build())
-                    : client.call(ConfigServiceGrpc.getPatchConfigMethod(), Documents.patch(key, value, options));
+                    : client.call(
+                            ConfigServiceGrpc.getPatchConfigMethod(), DocumentRegisters.patch(key, value, options));
             if (isDelete) {
                 completionDetails.addProperty("changed", response.getResult().getChanged());
             }

@@ -4,7 +4,7 @@ import io.meshkit.jepsen.application.Application;
 import io.meshkit.jepsen.application.ApplicationOutput;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.cluster.Distribution;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ final class Applications implements AutoCloseable {
     }
 
     private void awaitReady(String name, Process process) throws IOException, InterruptedException {
-        Poller.await(
+        ConditionPoller.await(
                 START_TIMEOUT_MS,
                 POLL_INTERVAL_MS,
                 () -> outputLines(name).contains(ApplicationOutput.READY) || !process.isAlive());

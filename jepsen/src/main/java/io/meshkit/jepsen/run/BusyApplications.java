@@ -5,7 +5,7 @@ import io.meshkit.client.TransportMode;
 import io.meshkit.jepsen.application.BusyApplication;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.history.HistoryWriter;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import io.meshkit.v1.MutationOptions;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class BusyApplications implements AutoCloseable {
     }
 
     private boolean await(Predicate<BusyApplication> condition) throws InterruptedException {
-        return Poller.await(
+        return ConditionPoller.await(
                 TIMEOUT.toMillis(),
                 POLL_INTERVAL_MS,
                 () -> applications.stream().allMatch(condition));

@@ -1,8 +1,8 @@
 package io.meshkit.jepsen.run;
 
 import io.meshkit.jepsen.cluster.Distribution;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Cleanup;
-import io.meshkit.process.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ public final class ChildRun {
     public static void run(List<String> arguments, Path log, long loadSeconds)
             throws IOException, InterruptedException {
         Files.deleteIfExists(log);
-        NodeProcess process = NodeProcess.start(new NodeProcess.Spec(
+        BackgroundProcess process = BackgroundProcess.start(new BackgroundProcess.Spec(
                 Distribution.jepsenCommand(arguments), Path.of("").toAbsolutePath(), log, Map.of()));
         // Stops the child gracefully at the end or on JVM exit, so that it can kill the nodes that it started.
         try (Cleanup _ = new Cleanup("stop-run", () -> process.stop(STOP_GRACE))) {

@@ -7,7 +7,7 @@ import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
 import io.meshkit.jepsen.history.JsonObjects;
-import io.meshkit.jepsen.workload.Documents;
+import io.meshkit.jepsen.workload.DocumentRegisters;
 import io.meshkit.jepsen.workload.RecordMapping;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
@@ -132,7 +132,7 @@ final class FinalStateReader {
             for (ConfigDocument document : page.getConfigsList()) {
                 String key = recordMapping.key("config", document.getName());
                 if (key != null) {
-                    state.add(key, Documents.value(document));
+                    state.add(key, DocumentRegisters.value(document));
                 }
             }
             request.getPageBuilder().setCursor(page.getNextCursor());

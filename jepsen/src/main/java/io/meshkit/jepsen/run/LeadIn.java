@@ -2,13 +2,13 @@ package io.meshkit.jepsen.run;
 
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.Verdict;
-import io.meshkit.jepsen.generator.Pacer;
+import io.meshkit.jepsen.generator.RatePacer;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
  * The lead-in phase of a fault test: it runs the workload without faults until its throughput is high enough, and only
- * then does the test's time limit start. The preceding {@link WarmUp} phase does not make the JVMs compile the
+ * then does the test's time limit start. The preceding {@link NodeWarmUp} phase does not make the JVMs compile the
  * workload's code paths, so the first fault would otherwise hit nodes that are still slow. These operations are part of
  * the history. Thread-safe.
  */
@@ -42,7 +42,7 @@ final class LeadIn {
 
     /** Runs the lead-in, and returns its duration in seconds. */
     double run(LoadRunner load) throws InterruptedException {
-        Pacer pacer = new Pacer(offeredRate, NO_MINIMUM_DURATION, clockNanos);
+        RatePacer pacer = new RatePacer(offeredRate, NO_MINIMUM_DURATION, clockNanos);
         pacer.extendWhile(this::shouldContinue);
         load.run(pacer);
         return (clockNanos.getAsLong() - startNanos) / 1e9;

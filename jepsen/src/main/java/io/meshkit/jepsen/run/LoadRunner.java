@@ -9,7 +9,7 @@ import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.client.Outcome;
 import io.meshkit.jepsen.client.Transports;
 import io.meshkit.jepsen.generator.Op;
-import io.meshkit.jepsen.generator.Pacer;
+import io.meshkit.jepsen.generator.RatePacer;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.HistoryWriter;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the client threads of a fault test. Each thread is bound to one node, performs one operation of the workload at
  * a time, and records its invocation and outcome in the history (the log of events that is checked afterwards). As in
  * Jepsen, the history identifies a client by a process number, and a thread takes a new number after an operation with
- * an unknown outcome (INFO). A {@link Pacer} sets the rate and the end of the load.
+ * an unknown outcome (INFO). A {@link RatePacer} sets the rate and the end of the load.
  */
 final class LoadRunner implements AutoCloseable {
     private static final long INITIAL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -56,7 +56,7 @@ final class LoadRunner implements AutoCloseable {
             this.process = thread;
         }
 
-        void work(Pacer pacer) {
+        void work(RatePacer pacer) {
             try {
                 while (pacer.await()) {
                     Op op;
@@ -153,7 +153,7 @@ final class LoadRunner implements AutoCloseable {
      *
      * @throws IllegalStateException if a client thread failed unexpectedly
      */
-    void run(Pacer pacer) throws InterruptedException {
+    void run(RatePacer pacer) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (Client client : clients) {
             threads.add(Thread.ofPlatform().name("client-" + client.thread).start(() -> client.work(pacer)));

@@ -112,14 +112,14 @@ public final class MatrixCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<String> selectedWorkloads = workloads.isEmpty() ? RunCommand.runnableWorkloads() : workloads;
+        List<String> selectedWorkloads = workloads.isEmpty() ? RunFaultTestCommand.runnableWorkloads() : workloads;
         List<String> selectedFaults = nemeses.isEmpty() ? Nemeses.namesForAnyWorkload() : nemeses;
         for (String workload : selectedWorkloads) {
-            if (!RunCommand.runnableWorkloads().contains(workload)) {
+            if (!RunFaultTestCommand.runnableWorkloads().contains(workload)) {
                 throw new ParameterException(
                         spec.commandLine(),
                         "unknown workload '" + workload + "'; expected one of "
-                                + String.join(", ", RunCommand.runnableWorkloads()));
+                                + String.join(", ", RunFaultTestCommand.runnableWorkloads()));
             }
         }
         if (faultsPerRun < 1 || faultsPerRun > FAULTS_PER_RUN_MAX) {

@@ -6,7 +6,7 @@ import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.fleet.WorkerFleet;
-import io.meshkit.jepsen.generator.Pacer;
+import io.meshkit.jepsen.generator.RatePacer;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.HistoryWriter;
@@ -115,12 +115,12 @@ final class Run {
                             cluster::ids,
                             options.threads(),
                             options.transports());
-                    Watchers watchers = new Watchers(historyWriter, workload.recordMapping());
+                    RecordedWatches watchers = new RecordedWatches(historyWriter, workload.recordMapping());
                     BusyApplications busyApplications = new BusyApplications();
                     LeaderMonitor leaderMonitor = new LeaderMonitor(cluster)) {
                 WorkerLifecycle workers = new WorkerLifecycle(fleet, workload.ownedShards(), historyWriter);
                 workload.setUp(load.client(0));
-                recordWarmUp(WarmUp.run(load, options.threads(), options.warmUpSeconds(), out));
+                recordWarmUp(NodeWarmUp.run(load, options.threads(), options.warmUpSeconds(), out));
                 if (workload.needsWatches()) {
                     watchers.start(load.nodeClients(), options.nodes(), INDIVIDUALLY_WATCHED_KEYS);
                 }
@@ -201,7 +201,8 @@ final class Run {
                 options.threads(),
                 schedule.steps().size());
         long limitNanos = TimeUnit.SECONDS.toNanos(options.timeLimitSeconds());
-        Pacer pacer = new Pacer(options.rate(), limitNanos, limitNanos / GRACE_PERIOD_DIVISOR, System::nanoTime);
+        RatePacer pacer =
+                new RatePacer(options.rate(), limitNanos, limitNanos / GRACE_PERIOD_DIVISOR, System::nanoTime);
         long startNanos = System.nanoTime();
         long completedBefore = load.completed();
         FaultRunner.RecoveryWait recoveryWait = () -> faultContext.cluster().awaitReady(RECOVERY_TIMEOUT);
@@ -244,7 +245,7 @@ final class Run {
                 .orElse(0);
     }
 
-    private void recordWarmUp(WarmUp warmUp) {
+    private void recordWarmUp(NodeWarmUp warmUp) {
         recordedSettings.put("warmUpSeconds", String.format(Locale.ROOT, "%.1f", warmUp.seconds()));
         recordedSettings.put("warmUpRate", String.format(Locale.ROOT, "%.0f", warmUp.rate()));
     }

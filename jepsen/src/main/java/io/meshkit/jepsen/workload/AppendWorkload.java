@@ -43,7 +43,7 @@ final class AppendWorkload implements Workload {
     private static final int KEYS_PER_TRANSACTION_MAX = 4;
     private static final int SETUP_BATCH_SIZE = 100;
     private static final String LIST_FIELD = "e";
-    private static final String PREFIX = Documents.PREFIX + "a";
+    private static final String PREFIX = DocumentRegisters.PREFIX + "a";
 
     private final Random random;
     private final int keyCount;
@@ -132,7 +132,7 @@ final class AppendWorkload implements Workload {
                     GetConfigResponse response = client.call(
                             ConfigServiceGrpc.getGetConfigMethod(),
                             GetConfigRequest.newBuilder()
-                                    .setName(Documents.PREFIX + key)
+                                    .setName(DocumentRegisters.PREFIX + key)
                                     .build());
                     lists.put(key, convertList(response));
                     etags.put(key, response.getEtag());
@@ -160,7 +160,7 @@ final class AppendWorkload implements Workload {
                 .addOperationsBuilder()
                 .setPatchConfig(PatchConfigRequest.newBuilder()
                         .setOptions(MutationOptions.newBuilder().setIfMatch(String.valueOf(etags.get(key))))
-                        .setName(Documents.PREFIX + key)
+                        .setName(DocumentRegisters.PREFIX + key)
                         .setPatch(convertList(list))));
         TransactResponse transactionResponse =
                 client.call(TransactionServiceGrpc.getTransactMethod(), transaction.build());

@@ -47,7 +47,7 @@ final class CertificateWorkload implements Workload {
 
     private final Random random;
     private final long operationsPerRevocation;
-    private final Certificates certificates = new Certificates();
+    private final WorkloadCertificates certificates = new WorkloadCertificates();
     private final Deque<String> validNames = new ArrayDeque<>();
     private final Deque<String> revokedNames = new ArrayDeque<>();
     private long operationsSinceRevocation;
@@ -203,6 +203,6 @@ final class CertificateWorkload implements Workload {
      */
     @Override
     public RecordMapping recordMapping() {
-        return Documents.RECORDS;
+        return DocumentRegisters.RECORDS;
     }
 }

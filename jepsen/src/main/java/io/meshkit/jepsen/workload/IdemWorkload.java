@@ -74,6 +74,6 @@ final class IdemWorkload implements Workload {
 
     @Override
     public RecordMapping recordMapping() {
-        return Documents.RECORDS;
+        return DocumentRegisters.RECORDS;
     }
 }

@@ -145,7 +145,7 @@ final class LeaseWorkload implements Workload {
     }
 
     private static String name(Op op) {
-        return Documents.PREFIX + op.key();
+        return DocumentRegisters.PREFIX + op.key();
     }
 
     private Completion grant(Op op, NodeClient client) {

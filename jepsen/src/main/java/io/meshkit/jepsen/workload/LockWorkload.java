@@ -172,7 +172,7 @@ final class LockWorkload implements Workload {
                 op.value(),
                 client.call(
                                 ConfigServiceGrpc.getPatchConfigMethod(),
-                                Documents.patch(String.valueOf(op.key()), op.value(), fenced))
+                                DocumentRegisters.patch(String.valueOf(op.key()), op.value(), fenced))
                         .getResult());
     }
 
@@ -196,7 +196,7 @@ final class LockWorkload implements Workload {
     }
 
     private static String scope(Op op) {
-        return Documents.PREFIX + op.key();
+        return DocumentRegisters.PREFIX + op.key();
     }
 
     /** Half of all holders share each id, as the old and the new processes of a deployment do. */

@@ -144,6 +144,6 @@ final class RbacWorkload implements Workload {
     /** Requests the audit log at the end of the run. The checker needs it to resolve grants with an unknown outcome. */
     @Override
     public RecordMapping recordMapping() {
-        return Documents.RECORDS;
+        return DocumentRegisters.RECORDS;
     }
 }

@@ -48,10 +48,10 @@ final class Registers {
     }
 
     private static Completion read(Op op, NodeClient client) {
-        GetConfigResponse response = Documents.get(client, key(op));
+        GetConfigResponse response = DocumentRegisters.get(client, key(op));
         return response == null
                 ? new Completion(EventType.OK, JsonNull.INSTANCE)
-                : new Completion(EventType.OK, Documents.value(response.getConfig()))
+                : new Completion(EventType.OK, DocumentRegisters.value(response.getConfig()))
                         .withDetail("rev", response.getReadInfo().getRevision());
     }
 
@@ -60,7 +60,8 @@ final class Registers {
                 op.value(),
                 client.call(
                                 ConfigServiceGrpc.getPatchConfigMethod(),
-                                Documents.patch(key(op), op.value(), options(op).build()))
+                                DocumentRegisters.patch(
+                                        key(op), op.value(), options(op).build()))
                         .getResult());
     }
 
@@ -68,11 +69,11 @@ final class Registers {
         JsonArray expectedAndNew = op.value().getAsJsonArray();
         GetConfigResponse response;
         try {
-            response = Documents.get(client, key(op));
+            response = DocumentRegisters.get(client, key(op));
         } catch (RegistryException e) {
             return Completion.failed(op.value(), Outcome.errorName(e)); // Only reads were sent so far.
         }
-        JsonElement currentValue = response == null ? JsonNull.INSTANCE : Documents.value(response.getConfig());
+        JsonElement currentValue = response == null ? JsonNull.INSTANCE : DocumentRegisters.value(response.getConfig());
         if (response == null || !currentValue.equals(expectedAndNew.get(0))) {
             return Completion.failed(op.value(), "another value");
         }
@@ -80,7 +81,7 @@ final class Registers {
                 op.value(),
                 client.call(
                                 ConfigServiceGrpc.getPatchConfigMethod(),
-                                Documents.patch(
+                                DocumentRegisters.patch(
                                         key(op),
                                         expectedAndNew.get(1),
                                         options(op)
@@ -96,7 +97,7 @@ final class Registers {
                                 ConfigServiceGrpc.getDeleteConfigMethod(),
                                 DeleteConfigRequest.newBuilder()
                                         .setOptions(options(op))
-                                        .setName(Documents.PREFIX + key(op))
+                                        .setName(DocumentRegisters.PREFIX + key(op))
                                         .build())
                         .getResult());
     }

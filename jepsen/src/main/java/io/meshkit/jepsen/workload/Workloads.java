@@ -27,7 +27,7 @@ public final class Workloads {
         factories.put("register", parameters -> new RegisterWorkload("register", "r", RecordMapping.NONE, parameters));
         factories.put("lock", LockWorkload::new);
         factories.put("lease", LeaseWorkload::new);
-        factories.put("watch", parameters -> new RegisterWorkload("watch", "w", Documents.RECORDS, parameters));
+        factories.put("watch", parameters -> new RegisterWorkload("watch", "w", DocumentRegisters.RECORDS, parameters));
         factories.put("append", AppendWorkload::new);
         factories.put("certificate", CertificateWorkload::new);
         factories.put("idem", IdemWorkload::new);
@@ -35,7 +35,7 @@ public final class Workloads {
         factories.put("rbac", RbacWorkload::new);
         factories.put("shard", ShardWorkload::new);
         factories.put(StandbyWorkload.NAME, parameters -> new StandbyWorkload());
-        factories.put("audit", parameters -> new RegisterWorkload("audit", "u", Documents.RECORDS, parameters));
+        factories.put("audit", parameters -> new RegisterWorkload("audit", "u", DocumentRegisters.RECORDS, parameters));
         return Collections.unmodifiableSequencedMap(factories);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.jepsen.disk.TearingDisk.TornWriteCounts;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -144,7 +144,8 @@ class VolatileDiskProperties {
             });
             Thread.ofPlatform().daemon().start(sync);
 
-            assertThat(Poller.await(30_000, 1, () -> disk.delayedSyncs() == 1)).isTrue();
+            assertThat(ConditionPoller.await(30_000, 1, () -> disk.delayedSyncs() == 1))
+                    .isTrue();
             assertThat(Files.readAllBytes(image)[0]).isZero();
             disk.delaySyncs(0);
 

@@ -2,8 +2,8 @@ package io.omnirelay.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.process.Commands;
-import io.meshkit.process.Commands.Outcome;
+import io.meshkit.process.ExternalPrograms;
+import io.meshkit.process.ExternalPrograms.Outcome;
 import io.meshkit.process.Omnirelay;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,13 +22,14 @@ class JepsenIT {
     Path directory;
 
     private static void assumePossible() throws IOException {
-        boolean possible = Commands.tryRun(List.of("unshare --net --mount --pid --fork nft list tables".split(" ")), "")
-                        .succeeded()
-                || Commands.tryRun(
-                                List.of("unshare --map-root-user --net --mount --pid --fork nft list tables"
-                                        .split(" ")),
-                                "")
-                        .succeeded();
+        boolean possible =
+                ExternalPrograms.tryRun(List.of("unshare --net --mount --pid --fork nft list tables".split(" ")), "")
+                                .succeeded()
+                        || ExternalPrograms.tryRun(
+                                        List.of("unshare --map-root-user --net --mount --pid --fork nft list tables"
+                                                .split(" ")),
+                                        "")
+                                .succeeded();
         Assumptions.assumeTrue(
                 possible,
                 "no private namespaces with nftables can be made here"

@@ -2,7 +2,7 @@ package io.omnirelay.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.process.Commands.Outcome;
+import io.meshkit.process.ExternalPrograms.Outcome;
 import io.meshkit.process.Omnirelay;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,8 +9,8 @@ import io.meshkit.domain.rebalance.PlanMoves;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.services.CallForecasts;
 import io.meshkit.domain.services.Location;
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceFindings;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.domain.services.ServiceShares;
 import io.meshkit.domain.services.ServiceSources;
 import io.meshkit.raft.Replica;
@@ -104,8 +104,8 @@ public final class Previews {
         if (!mayRead.test(service)) {
             return response;
         }
-        ResolvedService proposed = ServiceSources.resolve(view, service, memory);
-        ResolvedService current =
+        ServiceResolution proposed = ServiceSources.resolve(view, service, memory);
+        ServiceResolution current =
                 Objects.requireNonNullElse(ServiceSources.resolve(view, service.getName(), memory), proposed);
         return response.toBuilder()
                 .addAllTraffic(new ServiceShares(proposed, Location.UNKNOWN)

@@ -10,7 +10,7 @@ import io.grpc.ServerInterceptor;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.api.MessageSanitizer.Mode;
 import io.meshkit.v1.RecordMeta;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +112,7 @@ public final class RequestValidator {
             if (refusal == null) {
                 super.onHalfClose();
             } else {
-                Errors.close(call, refusal);
+                GrpcErrors.close(call, refusal);
             }
         }
     }

@@ -22,7 +22,7 @@ import io.meshkit.server.runtime.calls.RpcHandlers;
 import io.meshkit.server.runtime.calls.RpcHandlers.Handler;
 import io.meshkit.server.runtime.calls.Waits;
 import io.meshkit.v1.ErrorDetail;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.WireForm;
 import java.util.List;
 import java.util.Objects;
@@ -107,7 +107,7 @@ public final class ServiceBinder {
     private Message handle(Handler<Message> handler, Message request, Deadline deadline) {
         // The validator looks up a record's stored version only if the record in the request is invalid.
         Message validatedRequest =
-                RequestValidator.validate(request, record -> StoredRecords.find(reads, record, deadline));
+                RequestValidator.validate(request, record -> StoredVersions.find(reads, record, deadline));
         return handler.handle(validatedRequest, Principal.current(), deadline);
     }
 
@@ -176,6 +176,6 @@ public final class ServiceBinder {
                     error.getMessage(),
                     error);
         }
-        observer.onError(Errors.toGrpc(error));
+        observer.onError(GrpcErrors.toGrpc(error));
     }
 }

@@ -11,7 +11,7 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.services.ClusterSummaries;
 import io.meshkit.domain.services.DnsNames;
-import io.meshkit.domain.services.ResolvedService;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.domain.services.ServiceSources;
 import io.meshkit.domain.watch.WatchTopics;
 import io.meshkit.storage.StoreView;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The in-memory index from which a node serves service discovery (xDS, DNS and Prometheus). It maps each service name
- * to its {@link ResolvedService}, the peers (service instances) that currently belong to it. A service is defined by a
+ * to its {@link ServiceResolution}, the peers (service instances) that currently belong to it. A service is defined by a
  * service record, or implicitly by a peer role.
  *
  * <p>It keeps only the fields that discovery uses, within a quarter of the heap. When that is full, the
@@ -51,8 +51,8 @@ public final class Catalog {
     /** The names of the service records that each peer belongs to. */
     private final SetMultimap<String, String> recordsByPeer = HashMultimap.create(16, 1);
 
-    private final Map<String, ResolvedService> resolvedServices = new ConcurrentSkipListMap<>();
-    private final Map<String, ResolvedService> byDnsName = new ConcurrentHashMap<>();
+    private final Map<String, ServiceResolution> resolvedServices = new ConcurrentSkipListMap<>();
+    private final Map<String, ServiceResolution> byDnsName = new ConcurrentHashMap<>();
     /** The names of the services, by their name in lower case. */
     private final SetMultimap<String, String> namesByDnsName = HashMultimap.create(16, 1);
 
@@ -81,18 +81,18 @@ public final class Catalog {
         return limit;
     }
 
-    public @Nullable ResolvedService service(String name) {
+    public @Nullable ServiceResolution service(String name) {
         return resolvedServices.get(name);
     }
 
     /** Returns the service with this lower-case DNS label, as DNS advertises it. */
-    public @Nullable ResolvedService serviceInDns(String label) {
-        ResolvedService service = byDnsName.get(label);
+    public @Nullable ServiceResolution serviceInDns(String label) {
+        ServiceResolution service = byDnsName.get(label);
         return service == null ? null : service.orWithSuspects();
     }
 
     /** Returns all services, sorted by name. */
-    public Collection<ResolvedService> services() {
+    public Collection<ServiceResolution> services() {
         return resolvedServices.values();
     }
 
@@ -316,15 +316,15 @@ public final class Catalog {
         ServiceMembers members =
                 membersByRecord.containsKey(name) ? membersByRecord.get(name) : membersByRole.get(name);
         // A role must not stand in for a record that is left out, which may restrict the peers or require TLS.
-        ResolvedService current = members == null || limit.isServiceLeftOut(name)
+        ServiceResolution current = members == null || limit.isServiceLeftOut(name)
                 ? null
-                : new ResolvedService(
+                : new ServiceResolution(
                         members.service(),
                         members.instances.values(),
                         instances -> clusters.order(view, instances),
                         members.holders(),
                         isNameTaken(view, name));
-        ResolvedService previous =
+        ServiceResolution previous =
                 current == null ? resolvedServices.remove(name) : resolvedServices.put(name, current);
         if (current != null && current.hasHostName()) {
             byDnsName.put(ServiceRules.dnsName(name), current);

@@ -8,10 +8,10 @@ import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.rpc.RpcRule;
 import io.meshkit.domain.services.HostPort;
 import io.meshkit.domain.services.Location;
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
 import io.meshkit.domain.services.ServiceKind;
 import io.meshkit.domain.services.ServiceNames;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.server.api.Rpc;
 import io.meshkit.server.runtime.calls.Deadline;
@@ -143,10 +143,10 @@ public final class PrometheusTargets {
      */
     private byte[] targets(Set<String> names, Grants grants) {
         long nowMs = access.clock().millis();
-        Stream<ResolvedService> requestedServices = names.isEmpty()
+        Stream<ServiceResolution> requestedServices = names.isEmpty()
                 ? catalog.services().stream()
                 : names.stream().map(catalog::service).filter(Objects::nonNull);
-        List<ResolvedService> visibleServices = requestedServices
+        List<ServiceResolution> visibleServices = requestedServices
                 .filter(resolvedService -> grants.checkAccess(
                                 RULE,
                                 ServiceKind.SERVICE.refOf(resolvedService.service()),
@@ -159,7 +159,7 @@ public final class PrometheusTargets {
             ChargedBody body = new ChargedBody(FEWER_SERVICES_HINT);
             body.append("[");
             String separator = "";
-            for (ResolvedService service : visibleServices) {
+            for (ServiceResolution service : visibleServices) {
                 peerLabels.startService();
                 for (Iterator<Mapping> targets =
                                 targets(service, peerLabels::read).iterator();
@@ -221,7 +221,8 @@ public final class PrometheusTargets {
     /**
      * Returns a service's targets. Peers that receive no traffic stay listed, for monitoring, until they deregister.
      */
-    private static Stream<Mapping> targets(ResolvedService service, Function<String, Map<String, String>> peerLabels) {
+    private static Stream<Mapping> targets(
+            ServiceResolution service, Function<String, Map<String, String>> peerLabels) {
         Set<String> reachablePeerIds = service.instances().stream()
                 .filter(peer -> !peer.hasLeft()
                         && peer.address() != null

@@ -8,9 +8,9 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.leases.HoldTexts;
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceFindings;
 import io.meshkit.domain.services.ServiceNames;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.domain.services.ServiceSummaries;
 import io.meshkit.server.api.watch.PeerWatches;
 import io.meshkit.server.runtime.calls.Deadline;
@@ -113,7 +113,7 @@ public record ServiceStatuses(
         // A finding for each service that shares an address with another service.
         Map<String, ServiceFinding> overlaps = ServiceFindings.overlaps(catalog.services());
         List<ServiceStatus> statuses = new ArrayList<>();
-        for (ResolvedService resolution : catalog.services()) {
+        for (ServiceResolution resolution : catalog.services()) {
             String name = resolution.service().getName();
             if (!requestedName.isEmpty() && !requestedName.equals(name)) {
                 continue;
@@ -155,7 +155,7 @@ public record ServiceStatuses(
         return statuses;
     }
 
-    private List<ServiceFinding> holdFindings(ResolvedService resolution, GetLeaseSummaryResponse leases) {
+    private List<ServiceFinding> holdFindings(ServiceResolution resolution, GetLeaseSummaryResponse leases) {
         if (!leases.getGuardEngaged()) {
             return List.of();
         }

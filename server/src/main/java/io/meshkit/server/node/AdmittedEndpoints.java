@@ -12,7 +12,7 @@ import io.meshkit.server.security.access.AccessInterceptor;
 import io.meshkit.server.security.admission.AdmissionInterceptor;
 import io.meshkit.server.security.admission.ConnectionBurst;
 import io.meshkit.server.security.admission.RouteAdmission;
-import io.omnirelay.transport.policy.PolicyGate;
+import io.omnirelay.transport.policy.TransportPolicyGate;
 import io.omnirelay.transport.server.OmniRelayServer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class AdmittedEndpoints {
             OmniRelayServer.Builder builder, FeatureContext features, ConnectionBurst connectionBurst)
             throws IOException {
         NodeContext node = features.node;
-        PolicyGate policy = features.clientState.gate();
+        TransportPolicyGate policy = features.clientState.gate();
         AccessInterceptor access =
                 new AccessInterceptor(features.authenticator, XdsService.withRules(Contract.rules()));
         AdmissionInterceptor admission = new AdmissionInterceptor(features.admission, Contract.scopes(), node.clock());

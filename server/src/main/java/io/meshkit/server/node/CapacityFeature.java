@@ -7,7 +7,7 @@ import io.meshkit.domain.config.PurgeSteps;
 import io.meshkit.server.leader.upkeep.JournalRetention;
 import io.meshkit.server.leader.upkeep.LeaderUpkeep;
 import io.meshkit.server.leader.upkeep.PeerRetention;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.observe.capacity.CapacityMetrics;
 import io.meshkit.server.observe.capacity.CapacityRpcHandlers;
 import io.meshkit.server.runtime.config.JournalSettings;
@@ -30,7 +30,7 @@ final class CapacityFeature {
 
     static void register(FeatureContext featureContext) {
         NodeContext node = featureContext.node;
-        LiveConfig liveConfig = node.liveConfig();
+        ReloadableConfig liveConfig = node.liveConfig();
         ServerConfig config = node.config();
         // value and liveNumber return suppliers that follow configuration reloads. The maintenance also creates the
         // initial access records, and polls for a file that restores lost admin access.

@@ -1,6 +1,6 @@
 package io.meshkit.server.node;
 
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.observe.TransportMetrics;
 import io.meshkit.server.runtime.calls.ActiveFault;
 import io.meshkit.server.runtime.clock.NodeClock;
@@ -61,7 +61,7 @@ final class ClientEndpoints implements AutoCloseable {
      */
     static ClientEndpoints start(FeatureContext featureContext) throws IOException {
         NodeContext node = featureContext.node;
-        LiveConfig liveConfig = node.liveConfig();
+        ReloadableConfig liveConfig = node.liveConfig();
         ActiveFault activeFault = node.activeFault();
         // While many clients connect at once, their registrations wait briefly ("linger") to share Raft log entries.
         ConnectionBurst connectionBurst = new ConnectionBurst(

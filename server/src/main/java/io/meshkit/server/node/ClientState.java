@@ -18,8 +18,8 @@ import io.meshkit.server.leader.rebalance.RebalanceMetrics;
 import io.meshkit.server.leader.rebalance.Rebalancer;
 import io.meshkit.server.leader.replication.CredentialSource;
 import io.meshkit.server.leader.replication.LinkIdentity;
-import io.meshkit.server.leader.replication.Regions;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.leader.replication.RegionView;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.observe.experiments.ExperimentWatch;
 import io.meshkit.server.quorum.certificates.WorkloadAuthorities;
 import io.meshkit.server.runtime.clock.NodeClock;
@@ -33,7 +33,7 @@ import io.meshkit.server.security.access.Denials;
 import io.meshkit.server.security.access.RegionAuthorities;
 import io.meshkit.server.security.admission.CallPriorities;
 import io.omnirelay.transport.policy.DowngradeLog;
-import io.omnirelay.transport.policy.PolicyGate;
+import io.omnirelay.transport.policy.TransportPolicyGate;
 import java.util.List;
 
 /**
@@ -47,7 +47,7 @@ import java.util.List;
  * @param experiments runs chaos experiments on this node
  */
 public record ClientState(
-        PolicyGate gate,
+        TransportPolicyGate gate,
         PolicyMetrics policyMetrics,
         LivePolicy livePolicy,
         DowngradeLog downgrades,
@@ -59,7 +59,7 @@ public record ClientState(
         Lessor lessor,
         LeaseAuthorizer.OwnerChecks leaseOwnerChecks,
         Rebalancer rebalancer,
-        Regions regions,
+        RegionView regions,
         CredentialSource sharedCredentials,
         RegionAuthorities regionAuthorities,
         Discovery discovery,
@@ -75,7 +75,7 @@ public record ClientState(
         NodeClock clock = node.clock();
         DowngradeLog downgrades = new DowngradeLog(clock::millis);
         PolicyMetrics policyMetrics = new PolicyMetrics(node.metrics(), clock::millis);
-        PolicyGate gate = new PolicyGate(
+        TransportPolicyGate gate = new TransportPolicyGate(
                 HostPolicy.requireValid(config, clock.instant()).policy(), policyMetrics, downgrades, clock::millis);
         LivePolicy livePolicy = new LivePolicy(
                 config.transportPolicy(),
@@ -86,7 +86,7 @@ public record ClientState(
                 node.executor(),
                 clock::millis);
         AccessState access = new AccessState(node.principals(), replica, clock);
-        LiveConfig liveConfig = node.liveConfig();
+        ReloadableConfig liveConfig = node.liveConfig();
         // LiveConfig applies reloaded settings: register() adds a callback, and value() returns a supplier of the
         // current value.
         liveConfig.register(
@@ -116,7 +116,7 @@ public record ClientState(
                 leaseMetrics);
         leaseMetrics.register(lessor::counts);
         Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica, clock);
-        Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.load(config), clock);
+        RegionView regions = new RegionView(replica, node.clusterId(), LinkIdentity.load(config), clock);
         CredentialSource sharedCredentials =
                 new CredentialSource(replica, node.clusterId(), () -> WorkloadAuthorities.list(config));
         Discovery discovery = new Discovery(replica);

@@ -1,6 +1,6 @@
 package io.meshkit.server.node;
 
-import static io.meshkit.server.quorum.internode.MemberHandlers.caller;
+import static io.meshkit.server.quorum.internode.NodePortServices.caller;
 
 import io.grpc.BindableService;
 import io.meshkit.internal.v1.AuthorityNodeServiceGrpc;
@@ -21,7 +21,7 @@ import io.meshkit.server.quorum.certificates.Authorities;
 import io.meshkit.server.quorum.certificates.MemberRenewalHandler;
 import io.meshkit.server.quorum.damage.ContentHashes;
 import io.meshkit.server.quorum.damage.Quarantine;
-import io.meshkit.server.quorum.internode.MemberHandlers;
+import io.meshkit.server.quorum.internode.NodePortServices;
 import io.meshkit.server.quorum.members.MembershipHandler;
 import io.meshkit.server.runtime.calls.Deadline;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class MemberRpcs {
 
     public static List<BindableService> services(
             NodeServices node, MemberRenewalHandler renewals, Quarantine quarantine, ContentHashes hashes) {
-        MemberHandlers rpcs = new MemberHandlers();
+        NodePortServices rpcs = new NodePortServices();
 
         MembershipHandler members = node.members();
         rpcs.on(MemberNodeServiceGrpc.getMembersMethod(), request -> members.members(caller(), request.getRevision()));
@@ -51,7 +51,7 @@ public final class MemberRpcs {
                 request -> node.upgrades().finalizeUpgrade(request, deadline()));
         rpcs.on(
                 MemberNodeServiceGrpc.getRenewMethod(),
-                request -> renewals.renew(request, caller(), MemberHandlers.callerCertificate(), deadline()));
+                request -> renewals.renew(request, caller(), NodePortServices.callerCertificate(), deadline()));
 
         LeaderLeaseHandler leases = node.leases();
         rpcs.on(LeaseNodeServiceGrpc.getKeepAliveMethod(), request -> leases.keepAlive(request, deadline()));

@@ -2,7 +2,7 @@ package io.meshkit.server.node;
 
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.probes.ProbeScheduler;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.observe.TlsControl;
 import io.meshkit.server.quorum.disk.DiskGate;
 import io.meshkit.server.runtime.calls.ActiveFault;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public record NodeContext(
         ServerConfig config,
-        LiveConfig liveConfig,
+        ReloadableConfig liveConfig,
         String version,
         CheckedClock clock,
         AccessFile principals,
@@ -59,7 +59,7 @@ public record NodeContext(
      * @throws ConfigException if the access file, which names the first administrators, is invalid
      */
     public static NodeContext open(
-            LiveConfig liveConfig, String version, CheckedClock clock, ShutdownStack shutdownStack)
+            ReloadableConfig liveConfig, String version, CheckedClock clock, ShutdownStack shutdownStack)
             throws ConfigException {
         ServerConfig config = liveConfig.get();
         shutdownStack.add("settings reload", liveConfig::unregisterAll);

@@ -6,7 +6,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.quorum.status.Readiness;
 import io.meshkit.server.runtime.clock.NodeClock;
 import io.meshkit.server.security.access.Authenticator;
-import io.omnirelay.transport.internal.HealthChecks;
+import io.omnirelay.transport.internal.HealthProtocol;
 import io.omnirelay.transport.server.OmniRelayServer;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -72,7 +72,7 @@ final class ServingStatusMonitor implements AutoCloseable {
     }
 
     ServingStatusMonitor start() {
-        server.health().setStatus(HealthChecks.SERVICE, ServingStatus.NOT_SERVING);
+        server.health().setStatus(HealthProtocol.SERVICE, ServingStatus.NOT_SERVING);
         var unused = timer.scheduleWithFixedDelay(this::checkSafely, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
         return this;
     }
@@ -96,7 +96,7 @@ final class ServingStatusMonitor implements AutoCloseable {
         boolean wasPartitioned = partitioned;
         partitioned = leaderlessMs > partitionedAfterMs;
         boolean serving = accepting && !partitioned && readiness.isUsable();
-        server.health().setStatus(HealthChecks.SERVICE, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+        server.health().setStatus(HealthProtocol.SERVICE, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
         if (partitioned && !wasPartitioned) {
             LOG.warn(
                     "No leader has been known for {} s; draining client connections so that clients move"

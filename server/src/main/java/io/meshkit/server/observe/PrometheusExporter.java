@@ -51,7 +51,7 @@ public final class PrometheusExporter {
                     .computeIfAbsent(brace < 0 ? series : series.substring(0, brace), name -> new HashMap<>())
                     .put(brace < 0 ? Labels.EMPTY : parseLabels(series.substring(brace)), metric);
         });
-        List<MetricSnapshot> snapshots = new ArrayList<>(RatisMetrics.snapshots(ratisValues));
+        List<MetricSnapshot> snapshots = new ArrayList<>(RatisMetricFamilies.snapshots(ratisValues));
         seriesByName.forEach((name, series) -> snapshots.add(snapshot(name, series)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {

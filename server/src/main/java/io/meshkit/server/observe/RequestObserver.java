@@ -16,9 +16,9 @@ import io.meshkit.server.runtime.telemetry.Buckets;
 import io.meshkit.server.runtime.telemetry.CallTrace;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.ReadInfo;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.NegotiatedTransport;
-import io.omnirelay.transport.policy.TransportKind;
+import io.omnirelay.transport.policy.PolicyTransport;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -90,8 +90,9 @@ public final class RequestObserver implements ServerInterceptor {
             super.close(status, trailers);
             long nanos = System.nanoTime() - startedNanos;
             String rpcName = String.valueOf(getMethodDescriptor().getBareMethodName());
-            String code =
-                    status.isOk() ? "OK" : Errors.of(status, trailers).code().name();
+            String code = status.isOk()
+                    ? "OK"
+                    : GrpcErrors.of(status, trailers).code().name();
             count(rpcName, code, nanos);
             // A stream stays open for as long as the client chooses, so it is never logged as slow.
             boolean slow = isSlow(nanos) && getMethodDescriptor().getType().serverSendsOneMessage();
@@ -128,7 +129,7 @@ public final class RequestObserver implements ServerInterceptor {
                     .addKeyValue("micros", nanos / 1_000);
             if (transport != null) {
                 event = event.addKeyValue(
-                                "transport", TransportKind.of(transport).label())
+                                "transport", PolicyTransport.of(transport).label())
                         .addKeyValue("protocol", transport.protocol().label())
                         .addKeyValue("encoding", transport.encoding().label());
             }

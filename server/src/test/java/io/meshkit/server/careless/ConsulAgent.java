@@ -2,7 +2,7 @@ package io.meshkit.server.careless;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.server.process.QuorumFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -22,7 +22,7 @@ final class ConsulAgent implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String address;
-    private final NodeProcess process;
+    private final BackgroundProcess process;
 
     ConsulAgent(Path directory, QuorumFiles files, String token, int port) throws IOException {
         QuorumFiles.Member node = files.members().getFirst();
@@ -40,7 +40,7 @@ final class ConsulAgent implements AutoCloseable {
                 """.formatted(
                         files.clusterId(), node.node(), node.https(), node.grpc()));
         address = "127.0.0.1:" + port;
-        process = NodeProcess.start(new NodeProcess.Spec(
+        process = BackgroundProcess.start(new BackgroundProcess.Spec(
                 List.of(
                         DISTRIBUTION + "/bin/omnirelay",
                         "mesh",

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.common.collect.Lists;
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import io.meshkit.server.Dig;
 import io.meshkit.server.discovery.xds.AdsClient;
 import io.meshkit.server.node.RouteTable;
@@ -182,7 +182,7 @@ class FullRegistryIT {
 
     private long liveHeapBytes() throws Exception {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        String histogram = Commands.tryRun(
+        String histogram = ExternalPrograms.tryRun(
                         List.of(jcmd, "" + quorum.process(NODE).pid(), "GC.class_histogram"), "")
                 .output();
         Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(histogram);

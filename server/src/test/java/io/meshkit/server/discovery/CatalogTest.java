@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.server.api.FakeReplica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
@@ -211,7 +211,7 @@ class CatalogTest {
 
     private String inDns(String label, String... changedPeers) {
         update(List.of(changedPeers), List.of());
-        ResolvedService service = catalog.serviceInDns(label);
+        ServiceResolution service = catalog.serviceInDns(label);
         return service == null ? null : service.service().getName();
     }
 

@@ -8,7 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -55,7 +55,7 @@ final class RecordedCall extends ClientCall.Listener<Message> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        error = status.isOk() ? null : Errors.of(status, trailers);
+        error = status.isOk() ? null : GrpcErrors.of(status, trailers);
         ended.complete(null);
         begun.complete(false);
     }

@@ -26,7 +26,7 @@ import io.meshkit.v1.SaveBackupRequest;
 import io.meshkit.v1.SaveBackupResponse;
 import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.internal.secrets.Sha256;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -125,7 +125,7 @@ class SaveBackupTest {
             assertThatThrownBy(this::finish)
                     .isInstanceOfSatisfying(
                             StatusException.class,
-                            e -> assertThat(Errors.of(e.getStatus(), e.getTrailers())
+                            e -> assertThat(GrpcErrors.of(e.getStatus(), e.getTrailers())
                                             .code())
                                     .isEqualTo(code));
         }

@@ -8,7 +8,7 @@ import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +123,7 @@ public final class Mutators {
             acknowledged.incrementAndGet();
             return true;
         } catch (StatusRuntimeException e) {
-            RegistryException error = Errors.of(e);
+            RegistryException error = GrpcErrors.of(e);
             // Another node has sound data, and the request id makes the retry safe.
             if (!error.code().retryable() && error.code() != ErrorCode.CORRUPTION) {
                 unexpected = error;

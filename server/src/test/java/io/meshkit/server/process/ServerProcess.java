@@ -1,7 +1,7 @@
 package io.meshkit.server.process;
 
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Jvm;
-import io.meshkit.process.NodeProcess;
 import io.meshkit.process.Omnirelay;
 import io.meshkit.server.RegistryServer;
 import java.io.IOException;
@@ -20,10 +20,10 @@ public final class ServerProcess implements TestNode {
     /** A distribution of the same code to start instead of the test's class path. Its AOT cache halves the cost of a start. */
     private static final String DISTRIBUTION = System.getProperty("server.distribution", "");
 
-    private final NodeProcess process;
+    private final BackgroundProcess process;
     private final Path output;
 
-    private ServerProcess(NodeProcess process, Path output) {
+    private ServerProcess(BackgroundProcess process, Path output) {
         this.process = process;
         this.output = output;
     }
@@ -54,7 +54,8 @@ public final class ServerProcess implements TestNode {
                     String.join(" ", Jvm.SHORT_LIVED_FLAGS) + " " + String.join(" ", TestJvm.FLAGS));
         }
         return new ServerProcess(
-                NodeProcess.start(new NodeProcess.Spec(command, Path.of("").toAbsolutePath(), output, variables)),
+                BackgroundProcess.start(
+                        new BackgroundProcess.Spec(command, Path.of("").toAbsolutePath(), output, variables)),
                 output);
     }
 

@@ -22,7 +22,7 @@ import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.TransferLeadershipRequest;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.tls.TlsContexts;
@@ -164,7 +164,7 @@ public final class TestQuorum implements AutoCloseable {
             try {
                 return read.get();
             } catch (StatusRuntimeException e) {
-                if (!Errors.of(e).code().retryable() || System.nanoTime() - start > READ_LIMIT_NANOS) {
+                if (!GrpcErrors.of(e).code().retryable() || System.nanoTime() - start > READ_LIMIT_NANOS) {
                     throw e;
                 }
                 Thread.sleep(50);
@@ -347,7 +347,7 @@ public final class TestQuorum implements AutoCloseable {
                                 .build());
             } catch (StatusRuntimeException e) {
                 // A node that is still catching up cannot take over yet.
-                ErrorCode code = Errors.of(e).code();
+                ErrorCode code = GrpcErrors.of(e).code();
                 if (code != ErrorCode.PRECONDITION_FAILED && !code.retryable()) {
                     throw e;
                 }

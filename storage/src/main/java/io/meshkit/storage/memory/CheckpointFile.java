@@ -30,7 +30,7 @@ final class CheckpointFile {
 
     private CheckpointFile() {}
 
-    static void write(Path directory, Tables tables) {
+    static void write(Path directory, TableTrees tables) {
         if (Files.exists(directory)) {
             throw new StorageException("cannot write the checkpoint: " + directory + " already exists");
         }

@@ -15,17 +15,17 @@ import java.util.List;
  * own after any batch; to simulate that, flush after the batch. Thread-safe.
  */
 public final class MemoryStore extends MemoryView implements OrderedStore {
-    private volatile Tables currentTables;
-    private volatile Tables flushedTables;
+    private volatile TableTrees currentTables;
+    private volatile TableTrees flushedTables;
     private volatile boolean closed;
 
-    private MemoryStore(Tables tables) {
+    private MemoryStore(TableTrees tables) {
         currentTables = tables;
         flushedTables = tables;
     }
 
     public static MemoryStore create(List<Table> tables) {
-        return new MemoryStore(Tables.empty(tables));
+        return new MemoryStore(TableTrees.empty(tables));
     }
 
     /**
@@ -47,7 +47,7 @@ public final class MemoryStore extends MemoryView implements OrderedStore {
     }
 
     @Override
-    Tables tables() {
+    TableTrees tables() {
         requireOpenStore();
         return currentTables;
     }
@@ -76,7 +76,7 @@ public final class MemoryStore extends MemoryView implements OrderedStore {
 
     @Override
     public void checkpoint(Path directory) {
-        Tables tables;
+        TableTrees tables;
         synchronized (this) {
             flush();
             tables = flushedTables;
@@ -96,15 +96,15 @@ public final class MemoryStore extends MemoryView implements OrderedStore {
     }
 
     private final class Snapshot extends MemoryView implements StoreSnapshot {
-        private final Tables tables;
+        private final TableTrees tables;
         private volatile boolean released;
 
-        Snapshot(Tables tables) {
+        Snapshot(TableTrees tables) {
             this.tables = tables;
         }
 
         @Override
-        Tables tables() {
+        TableTrees tables() {
             if (released) {
                 throw new IllegalStateException("the snapshot is closed");
             }

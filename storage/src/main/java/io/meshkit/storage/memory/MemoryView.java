@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The read methods that the in-memory store and its snapshots share. A subclass supplies the version of the
- * {@link Tables} to read.
+ * {@link TableTrees} to read.
  */
 abstract class MemoryView implements StoreView {
     /**
@@ -17,7 +17,7 @@ abstract class MemoryView implements StoreView {
      *
      * @throws IllegalStateException if this view is closed
      */
-    abstract Tables tables();
+    abstract TableTrees tables();
 
     /** Throws IllegalStateException if the store is closed. Cursors may outlive a snapshot, but not the store. */
     abstract void requireOpenStore();

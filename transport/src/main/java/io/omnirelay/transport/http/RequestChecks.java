@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.TransportLimits;
@@ -115,6 +115,6 @@ public final class RequestChecks {
                 431,
                 ErrorCode.LIMIT_EXCEEDED,
                 "the request header exceeds " + limits.headerBytesMax() + " bytes",
-                Errors.HEADERS_TOO_LARGE_HINT);
+                GrpcErrors.HEADERS_TOO_LARGE_HINT);
     }
 }

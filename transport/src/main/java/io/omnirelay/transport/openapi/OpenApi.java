@@ -40,7 +40,7 @@ public final class OpenApi {
 
     private final Comments comments;
     private final Schemas schemas;
-    private final Operations operations;
+    private final OpenApiOperations operations;
     private final Set<String> operationIds = new HashSet<>();
     /**
      * Maps each path, with its variable names removed, to the names that the first binding of that path uses. Later
@@ -53,7 +53,7 @@ public final class OpenApi {
     private OpenApi(Comments comments) {
         this.comments = comments;
         this.schemas = new Schemas(comments);
-        this.operations = new Operations(comments, schemas);
+        this.operations = new OpenApiOperations(comments, schemas);
     }
 
     /**

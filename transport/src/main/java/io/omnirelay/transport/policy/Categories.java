@@ -23,7 +23,7 @@ public final class Categories {
     /** Traffic between the registry's own servers. The policy cannot grant exceptions for it. */
     public static final String INTERNAL = "internal";
 
-    private static final List<TransportKind> EVERY_TRANSPORT = List.of(TransportKind.values());
+    private static final List<PolicyTransport> EVERY_TRANSPORT = List.of(PolicyTransport.values());
 
     /**
      * The built-in categories. The arguments of each are its name, allowed transports, preferred transports, allowed
@@ -33,7 +33,7 @@ public final class Categories {
             .with(new Category(
                     CONTROL_PLANE,
                     EVERY_TRANSPORT,
-                    List.of(TransportKind.HTTP3, TransportKind.GRPC_H3, TransportKind.GRPC),
+                    List.of(PolicyTransport.HTTP3, PolicyTransport.GRPC_H3, PolicyTransport.GRPC),
                     List.of(Encoding.PROTOBUF, Encoding.JSON),
                     List.of(Encoding.PROTOBUF),
                     true))
@@ -46,8 +46,8 @@ public final class Categories {
                     true))
             .with(new Category(
                     INTERNAL,
-                    List.of(TransportKind.GRPC),
-                    List.of(TransportKind.GRPC),
+                    List.of(PolicyTransport.GRPC),
+                    List.of(PolicyTransport.GRPC),
                     List.of(Encoding.PROTOBUF),
                     List.of(Encoding.PROTOBUF),
                     false));

@@ -16,8 +16,8 @@ import java.util.List;
  */
 public record Category(
         String name,
-        List<TransportKind> transports,
-        List<TransportKind> preferredTransports,
+        List<PolicyTransport> transports,
+        List<PolicyTransport> preferredTransports,
         List<Encoding> encodings,
         List<Encoding> preferredEncodings,
         boolean exceptions) {

@@ -1,6 +1,6 @@
 package io.omnirelay.transport.policy;
 
-import io.omnirelay.transport.policy.Finding.Severity;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import java.util.List;
 
 /**
@@ -11,7 +11,8 @@ import java.util.List;
  * @param findings the findings about the document itself; those about an endpoint are in its result
  * @param exceptions the policy's temporary exemptions from its rules, each with the days until it expires
  */
-public record Evaluation(List<EndpointResult> endpoints, List<Finding> findings, List<ExceptionResult> exceptions) {
+public record Evaluation(
+        List<EndpointResult> endpoints, List<PolicyFinding> findings, List<ExceptionResult> exceptions) {
     /**
      * The result for one endpoint.
      *
@@ -25,7 +26,7 @@ public record Evaluation(List<EndpointResult> endpoints, List<Finding> findings,
             List<Way> allowed,
             List<Way> downgrades,
             List<Way> refused,
-            List<Finding> findings) {
+            List<PolicyFinding> findings) {
         public EndpointResult {
             allowed = List.copyOf(allowed);
             downgrades = List.copyOf(downgrades);
@@ -50,14 +51,14 @@ public record Evaluation(List<EndpointResult> endpoints, List<Finding> findings,
     }
 
     /** Returns all findings, starting with those about the document. */
-    public List<Finding> all() {
+    public List<PolicyFinding> all() {
         return java.util.stream.Stream.concat(
                         findings.stream(), endpoints.stream().flatMap(endpoint -> endpoint.findings().stream()))
                 .toList();
     }
 
     /** Returns the errors, any of which makes the policy invalid. */
-    public List<Finding> violations() {
+    public List<PolicyFinding> violations() {
         return all().stream()
                 .filter(finding -> finding.severity() == Severity.ERROR)
                 .toList();

@@ -4,7 +4,7 @@ import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import io.omnirelay.transport.policy.Evaluation.EndpointResult;
 import io.omnirelay.transport.policy.Evaluation.ExceptionResult;
-import io.omnirelay.transport.policy.Finding.Severity;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import java.util.List;
 import java.util.Locale;
 
@@ -59,7 +59,7 @@ public final class EvaluationText {
         out.append('\n');
     }
 
-    private static void appendFinding(StringBuilder out, String indent, Finding finding) {
+    private static void appendFinding(StringBuilder out, String indent, PolicyFinding finding) {
         out.append(indent).append(finding.severity().label()).append(' ').append(finding.rule());
         // A top-level finding names its subject. An indented one is listed under its endpoint already.
         if (indent.isEmpty()) {
@@ -104,7 +104,7 @@ public final class EvaluationText {
                 .with("daysToExpiry", exception.daysToExpiry());
     }
 
-    private static Mapping json(Finding finding) {
+    private static Mapping json(PolicyFinding finding) {
         return Mapping.of("severity", finding.severity().label())
                 .with("rule", finding.rule())
                 .with("subject", finding.subject())

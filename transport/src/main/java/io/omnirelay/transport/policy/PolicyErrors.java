@@ -1,7 +1,7 @@
 package io.omnirelay.transport.policy;
 
 import io.omnirelay.transport.json.Suggestions;
-import io.omnirelay.transport.policy.Finding.Severity;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 final class PolicyErrors {
     private PolicyErrors() {}
 
-    static Finding error(String rule, String subject, String message, String hint) {
-        return new Finding(Severity.ERROR, rule, subject, message, hint);
+    static PolicyFinding error(String rule, String subject, String message, String hint) {
+        return new PolicyFinding(Severity.ERROR, rule, subject, message, hint);
     }
 
     static String suggest(String name, Collection<String> knownNames) {

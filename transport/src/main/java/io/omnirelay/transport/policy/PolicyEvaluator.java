@@ -3,8 +3,8 @@ package io.omnirelay.transport.policy;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 import io.omnirelay.transport.policy.Evaluation.EndpointResult;
 import io.omnirelay.transport.policy.Evaluation.ExceptionResult;
-import io.omnirelay.transport.policy.Finding.Severity;
 import io.omnirelay.transport.policy.PolicyDocument.Narrowing;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import io.omnirelay.transport.policy.PolicyValidator.ValidException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,24 +29,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PolicyEvaluator {
     private final Categories categories;
-    private final List<Endpoint> endpoints;
+    private final List<PolicyEndpoint> endpoints;
     private final PolicyValidator validator;
     private final Map<String, Allowed> allowedByCategory = new TreeMap<>();
     private final List<TransportPolicy.Entry> entries = new ArrayList<>();
 
-    private record Allowed(Set<TransportKind> transports, Set<Encoding> encodings) {
+    private record Allowed(Set<PolicyTransport> transports, Set<Encoding> encodings) {
         int ways() {
             return Way.maskOf(transports, encodings);
         }
     }
 
     private PolicyEvaluator(
-            Categories categories, List<Endpoint> endpoints, @Nullable Severity unknownEndpointSeverity, Instant now) {
+            Categories categories,
+            List<PolicyEndpoint> endpoints,
+            @Nullable Severity unknownEndpointSeverity,
+            Instant now) {
         this.categories = categories;
         this.endpoints = endpoints;
         this.validator = new PolicyValidator(
                 categories,
-                endpoints.stream().map(Endpoint::name).collect(Collectors.toSet()),
+                endpoints.stream().map(PolicyEndpoint::name).collect(Collectors.toSet()),
                 unknownEndpointSeverity,
                 now);
     }
@@ -63,7 +66,7 @@ public final class PolicyEvaluator {
     public static Result evaluate(
             PolicyDocument document,
             Categories categories,
-            List<Endpoint> endpoints,
+            List<PolicyEndpoint> endpoints,
             Severity unknownEndpointSeverity,
             Instant now) {
         return new PolicyEvaluator(categories, endpoints, unknownEndpointSeverity, now).run(document);
@@ -88,9 +91,9 @@ public final class PolicyEvaluator {
                 .names()
                 .forEach(name ->
                         categories.find(name).ifPresent(category -> applyCategoryRestrictions(category, document)));
-        List<Finding> documentFindings = List.copyOf(validator.findings);
+        List<PolicyFinding> documentFindings = List.copyOf(validator.findings);
         List<EndpointResult> results = new ArrayList<>();
-        for (Endpoint endpoint : endpoints) {
+        for (PolicyEndpoint endpoint : endpoints) {
             results.add(evaluateEndpoint(endpoint, document, validExceptions));
         }
         List<ExceptionResult> exceptions = new ArrayList<>();
@@ -103,7 +106,7 @@ public final class PolicyEvaluator {
     }
 
     private void applyCategoryRestrictions(Category category, PolicyDocument document) {
-        Set<TransportKind> transports = EnumSet.copyOf(category.transports());
+        Set<PolicyTransport> transports = EnumSet.copyOf(category.transports());
         Set<Encoding> encodings = EnumSet.copyOf(category.encodings());
         for (Narrowing narrowing : document.categories()) {
             if (narrowing.name().equals(category.name())) {
@@ -140,7 +143,7 @@ public final class PolicyEvaluator {
     }
 
     private EndpointResult evaluateEndpoint(
-            Endpoint endpoint, PolicyDocument document, List<ValidException> validExceptions) {
+            PolicyEndpoint endpoint, PolicyDocument document, List<ValidException> validExceptions) {
         Category category = categories
                 .find(endpoint.category())
                 .orElseThrow(() -> new IllegalArgumentException(endpoint.name() + " has no category"));
@@ -165,7 +168,7 @@ public final class PolicyEvaluator {
                         mask, exception.expires().toEpochMilli()));
             }
         }
-        List<Finding> findings = new ArrayList<>();
+        List<PolicyFinding> findings = new ArrayList<>();
         for (Narrowing narrowing : document.endpoints()) {
             if (narrowing.name().equals(endpoint.name())) {
                 offeredWays &= listedWays(endpoint, narrowing, categoryWays | exceptionWays, findings);
@@ -188,8 +191,8 @@ public final class PolicyEvaluator {
     }
 
     /** Returns the ways that the document lists for the endpoint, and reports those forbidden or not served. */
-    private int listedWays(Endpoint endpoint, Narrowing narrowing, int permitted, List<Finding> findings) {
-        Set<TransportKind> transports = narrowing.transports().isEmpty()
+    private int listedWays(PolicyEndpoint endpoint, Narrowing narrowing, int permitted, List<PolicyFinding> findings) {
+        Set<PolicyTransport> transports = narrowing.transports().isEmpty()
                 ? EnumSet.copyOf(endpoint.transports())
                 : newSilentValidator().parseTransports("", narrowing.transports());
         Set<Encoding> encodings = narrowing.encodings().isEmpty()
@@ -206,7 +209,7 @@ public final class PolicyEvaluator {
                     "Remove these values, or add an exception with an approver and an expiry time."));
         }
         if (!narrowing.transports().isEmpty() && (listedWays & endpoint.servedWaysMask()) != listedWays) {
-            findings.add(new Finding(
+            findings.add(new PolicyFinding(
                     Severity.WARNING,
                     "not-served",
                     endpoint.name(),
@@ -217,7 +220,8 @@ public final class PolicyEvaluator {
         return listedWays;
     }
 
-    private static void addEndpointFindings(EndpointResult result, boolean nothingPreferred, List<Finding> findings) {
+    private static void addEndpointFindings(
+            EndpointResult result, boolean nothingPreferred, List<PolicyFinding> findings) {
         if (result.allowed().isEmpty()) {
             findings.add(PolicyErrors.error(
                     "nothing-allowed",
@@ -227,7 +231,7 @@ public final class PolicyEvaluator {
             return;
         }
         if (nothingPreferred) {
-            findings.add(new Finding(
+            findings.add(new PolicyFinding(
                     Severity.WARNING,
                     "nothing-preferred-served",
                     result.name(),
@@ -235,7 +239,7 @@ public final class PolicyEvaluator {
                             + " metrics; allowed calls still succeed",
                     "Enable and allow HTTP/3 or gRPC for this endpoint, with the protobuf encoding."));
         } else if (!result.downgrades().isEmpty()) {
-            findings.add(new Finding(
+            findings.add(new PolicyFinding(
                     Severity.INFO,
                     "downgrade-allowed",
                     result.name(),
@@ -243,7 +247,7 @@ public final class PolicyEvaluator {
                     "To refuse them, restrict category " + result.category() + "."));
         }
         if (!result.refused().isEmpty()) {
-            findings.add(new Finding(
+            findings.add(new PolicyFinding(
                     Severity.INFO,
                     "refused",
                     result.name(),

@@ -24,12 +24,12 @@ public final class PolicyReader {
             Set.of("endpoint", "category", "transports", "encodings", "approvedBy", "reason", "expires");
     private static final Set<String> DOCUMENT_MEMBERS = Set.of("categories", "endpoints", "exceptions");
 
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<PolicyFinding> findings = new ArrayList<>();
 
     private PolicyReader() {}
 
     /** The parsed document, and the errors found while parsing it. */
-    public record Read(PolicyDocument document, List<Finding> findings) {
+    public record Read(PolicyDocument document, List<PolicyFinding> findings) {
         public Read {
             findings = List.copyOf(findings);
         }
@@ -143,7 +143,7 @@ public final class PolicyReader {
         return items.stream().filter(item -> !item.isEmpty()).toList();
     }
 
-    private static Finding notAStringList(String path) {
+    private static PolicyFinding notAStringList(String path) {
         return PolicyErrors.error(
                 "malformed",
                 path,

@@ -1,9 +1,9 @@
 package io.omnirelay.transport.policy;
 
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
-import io.omnirelay.transport.policy.Finding.Severity;
 import io.omnirelay.transport.policy.PolicyDocument.Deviation;
 import io.omnirelay.transport.policy.PolicyDocument.Narrowing;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -38,11 +38,11 @@ final class PolicyValidator {
     private final Set<String> endpoints;
     private final @Nullable Severity unknownEndpointSeverity;
     private final Instant now;
-    final List<Finding> findings = new ArrayList<>();
+    final List<PolicyFinding> findings = new ArrayList<>();
 
     /** A validated exception, with its names and expiry parsed. */
     record ValidException(
-            Deviation deviation, Set<TransportKind> transports, Set<Encoding> encodings, Instant expires) {
+            Deviation deviation, Set<PolicyTransport> transports, Set<Encoding> encodings, Instant expires) {
         boolean covers(String endpoint, String category) {
             return deviation.endpoint().isEmpty()
                     ? deviation.category().equals(category)
@@ -84,7 +84,7 @@ final class PolicyValidator {
     void checkNarrowings(PolicyDocument document) {
         for (Narrowing narrowing : document.categories()) {
             Optional<Category> category = findCategory(narrowing.name(), narrowing.name());
-            Set<TransportKind> transports = parseTransports(narrowing.name(), narrowing.transports());
+            Set<PolicyTransport> transports = parseTransports(narrowing.name(), narrowing.transports());
             Set<Encoding> encodings = parseEncodings(narrowing.name(), narrowing.encodings());
             category.ifPresent(knownCategory -> checkNotWidened(knownCategory, transports, encodings));
         }
@@ -95,7 +95,7 @@ final class PolicyValidator {
         }
     }
 
-    private void checkNotWidened(Category category, Set<TransportKind> transports, Set<Encoding> encodings) {
+    private void checkNotWidened(Category category, Set<PolicyTransport> transports, Set<Encoding> encodings) {
         List<String> disallowedLabels = new ArrayList<>();
         transports.stream()
                 .filter(transport -> !category.transports().contains(transport))
@@ -146,7 +146,7 @@ final class PolicyValidator {
                     "the exception lists no transports and no encodings",
                     "Specify transports, encodings or both."));
         }
-        Set<TransportKind> transports = parseTransports(subject, deviation.transports());
+        Set<PolicyTransport> transports = parseTransports(subject, deviation.transports());
         Set<Encoding> encodings = parseEncodings(subject, deviation.encodings());
         Optional<Instant> expires = parseAndCheckExpiry(subject, deviation);
         return errorCount() == errorsBefore && expires.isPresent()
@@ -209,7 +209,7 @@ final class PolicyValidator {
                     "the exception expires more than " + EXCEPTION_LIFETIME_MAX.toDays() + " days from now",
                     "Choose an earlier expiry time."));
         } else if (expires.isBefore(now.plus(EXPIRY_WARNING))) {
-            findings.add(new Finding(
+            findings.add(new PolicyFinding(
                     Severity.WARNING,
                     "exception-expires-soon",
                     subject,
@@ -247,13 +247,13 @@ final class PolicyValidator {
         }
     }
 
-    Set<TransportKind> parseTransports(String subject, List<String> names) {
-        Set<TransportKind> parsedTransports = EnumSet.noneOf(TransportKind.class);
+    Set<PolicyTransport> parseTransports(String subject, List<String> names) {
+        Set<PolicyTransport> parsedTransports = EnumSet.noneOf(PolicyTransport.class);
         for (String name : names) {
-            TransportKind.named(name)
+            PolicyTransport.named(name)
                     .ifPresentOrElse(
                             parsedTransports::add,
-                            () -> reportUnknown(Severity.ERROR, "transport", subject, name, TransportKind.labels()));
+                            () -> reportUnknown(Severity.ERROR, "transport", subject, name, PolicyTransport.labels()));
         }
         return parsedTransports;
     }
@@ -275,7 +275,7 @@ final class PolicyValidator {
 
     private void reportUnknown(
             Severity severity, String kind, String subject, String name, Collection<String> knownNames) {
-        findings.add(new Finding(
+        findings.add(new PolicyFinding(
                 severity,
                 "unknown-" + kind,
                 subject,

@@ -9,7 +9,7 @@ import java.util.List;
  * A "way" to call an endpoint: a combination of a transport and an encoding, such as {@code http2+json}. It is the unit
  * that a transport policy allows or forbids. Sets of ways are bit masks, because the policy is consulted on every call.
  */
-public record Way(TransportKind transport, Encoding encoding) {
+public record Way(PolicyTransport transport, Encoding encoding) {
     private static final int ENCODING_COUNT = Encoding.values().length;
 
     int mask() {
@@ -17,9 +17,9 @@ public record Way(TransportKind transport, Encoding encoding) {
     }
 
     /** Returns the mask of all valid combinations; gRPC carries only protobuf. */
-    static int maskOf(Collection<TransportKind> transports, Collection<Encoding> encodings) {
+    static int maskOf(Collection<PolicyTransport> transports, Collection<Encoding> encodings) {
         int mask = 0;
-        for (TransportKind transport : transports) {
+        for (PolicyTransport transport : transports) {
             for (Encoding encoding : encodings) {
                 if (transport.carries(encoding)) {
                     mask |= new Way(transport, encoding).mask();
@@ -32,7 +32,7 @@ public record Way(TransportKind transport, Encoding encoding) {
     /** Returns the ways in the mask, ordered by transport and then by encoding. */
     static List<Way> fromMask(int mask) {
         List<Way> ways = new ArrayList<>();
-        for (TransportKind transport : TransportKind.values()) {
+        for (PolicyTransport transport : PolicyTransport.values()) {
             for (Encoding encoding : Encoding.values()) {
                 Way way = new Way(transport, encoding);
                 if ((mask & way.mask()) != 0) {

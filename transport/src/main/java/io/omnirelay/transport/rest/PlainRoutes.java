@@ -6,7 +6,7 @@ import io.meshkit.api.RegistryException;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.Route;
 import io.omnirelay.transport.http.Exchange;
 import io.omnirelay.transport.http.RequestHead;
@@ -112,7 +112,7 @@ final class PlainRoutes {
             }
             restExchange.respond(status, response.status(), headers, body);
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
-            RegistryException error = Errors.of(e);
+            RegistryException error = GrpcErrors.of(e);
             // Errors.of() wraps an unexpected exception as the cause. Expected errors have no cause, and are not
             // logged.
             if (error.getCause() != null) {
@@ -122,7 +122,7 @@ final class PlainRoutes {
                         route.path(),
                         e);
             }
-            restExchange.fail(Errors.toGrpc(error).getStatus(), error, null);
+            restExchange.fail(GrpcErrors.toGrpc(error).getStatus(), error, null);
         }
     }
 }

@@ -9,7 +9,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 import io.omnirelay.transport.http.Exchange;
@@ -111,7 +111,7 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
         if (status.isOk()) {
             reply.succeed(trailers);
         } else {
-            reply.fail(status, Errors.of(status, trailers), trailers);
+            reply.fail(status, GrpcErrors.of(status, trailers), trailers);
         }
     }
 
@@ -122,7 +122,7 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
 
     @Override
     protected StatusRuntimeException unexpectedError(Throwable failure) {
-        return Errors.toGrpc(Errors.of(failure));
+        return GrpcErrors.toGrpc(GrpcErrors.of(failure));
     }
 
     @Override
@@ -132,7 +132,7 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
 
     @Override
     protected StatusRuntimeException deadlineExceeded() {
-        return Errors.toGrpc(this.error(
+        return GrpcErrors.toGrpc(this.error(
                         ErrorCode.DEADLINE_EXCEEDED,
                         "the request did not complete before its deadline",
                         "Retry later, or set a longer timeout with the header " + CallHeaders.TIMEOUT

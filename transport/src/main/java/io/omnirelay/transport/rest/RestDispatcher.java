@@ -15,10 +15,10 @@ import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.Route;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.http.ConcurrentRequests;
 import io.omnirelay.transport.http.Exchange;
 import io.omnirelay.transport.http.ExchangeHandler;
 import io.omnirelay.transport.http.HttpErrors;
-import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.http.RequestHead;
 import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.call.AdmittedHandler;
@@ -60,7 +60,7 @@ public final class RestDispatcher implements ExchangeHandler {
     private volatile Duration timeoutMax;
     private final TransportEvents events;
     private final Executor executor;
-    private final InFlight inFlight;
+    private final ConcurrentRequests inFlight;
     private final AtomicLong suggestionSecond = new AtomicLong();
     private final AtomicLong suggestionCount = new AtomicLong();
 
@@ -74,7 +74,7 @@ public final class RestDispatcher implements ExchangeHandler {
             Collection<ServerServiceDefinition> services,
             List<Route> plainRoutes,
             TransportLimits limits,
-            InFlight inFlight,
+            ConcurrentRequests inFlight,
             Cors cors,
             TransportEvents events,
             Executor executor) {

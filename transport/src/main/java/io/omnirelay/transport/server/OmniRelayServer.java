@@ -16,9 +16,9 @@ import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.grpc.GrpcListener;
 import io.omnirelay.transport.grpc.bridge.GrpcBridge;
 import io.omnirelay.transport.http.AltSvc;
+import io.omnirelay.transport.http.ConcurrentRequests;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.HttpsListener;
-import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.http.RequestStreams;
 import io.omnirelay.transport.http3.Http3Listener;
 import io.omnirelay.transport.http3.Http3Options;
@@ -355,7 +355,7 @@ public final class OmniRelayServer implements AutoCloseable {
                     ServerInterceptors.intercept(health.getHealthService(), probeInterval), healthInterceptors);
             httpsGrpcServices.add(healthChecks);
             httpsGrpcServices.addAll(ReflectionServices.services(reflectionInterceptors, httpsGrpcServices));
-            InFlight inFlight = new InFlight(limits.requestsInFlightMax());
+            ConcurrentRequests inFlight = new ConcurrentRequests(limits.requestsInFlightMax());
             RestDispatcher restDispatcher =
                     new RestDispatcher(services, routes, limits, inFlight, cors, events, callExecutor);
             RequestStreams streams = new RequestStreams(

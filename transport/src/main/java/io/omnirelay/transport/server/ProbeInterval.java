@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.omnirelay.transport.internal.HealthChecks;
+import io.omnirelay.transport.internal.HealthProtocol;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
@@ -30,7 +30,7 @@ final class ProbeInterval implements ServerInterceptor {
                 new SimpleForwardingServerCall<Q, R>(call) {
                     @Override
                     public void sendHeaders(Metadata response) {
-                        HealthChecks.putInterval(
+                        HealthProtocol.putInterval(
                                 response, Duration.ofMillis(1_000L * connections.getAsInt() / PROBES_PER_SECOND_MAX));
                         super.sendHeaders(response);
                     }

@@ -15,7 +15,7 @@ import io.omnirelay.session.v1.SessionEnd;
 import io.omnirelay.session.v1.SessionFrame;
 import io.omnirelay.session.v1.SessionHeader;
 import io.omnirelay.session.v1.SessionSettings;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.HttpErrors;
 import io.omnirelay.transport.internal.OverloadMessages;
@@ -215,7 +215,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         }
         RegistryException error = admissionError();
         if (error != null) {
-            StatusRuntimeException status = Errors.toGrpc(error);
+            StatusRuntimeException status = GrpcErrors.toGrpc(error);
             rejection = status.getStatus();
             trailers = status.getTrailers();
         } else if (method == null) {
@@ -271,7 +271,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         boolean fits = memoryClaim.tryAdd(request.getSerializedSize() + headerBytes);
         if (!fits || !service.inFlight().tryBegin(clientConnection.callsInFlight())) {
             memoryClaim.close();
-            StatusRuntimeException error = Errors.toGrpc(HttpErrors.overloaded(
+            StatusRuntimeException error = GrpcErrors.toGrpc(HttpErrors.overloaded(
                     fits ? OverloadMessages.TOO_MANY_REQUESTS : OverloadMessages.NO_REQUEST_MEMORY));
             enqueue(SessionServerCall.buildAnswer(request.getId(), error.getStatus(), error.getTrailers()));
             return;
@@ -328,7 +328,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             service.inFlight().end(clientConnection.callsInFlight());
             SessionAnswer response = answer;
             if (answer.getPayload().size() > answerBytesMax - FRAME_MARGIN) {
-                StatusRuntimeException error = Errors.toGrpc(ResponseErrors.tooLarge(
+                StatusRuntimeException error = GrpcErrors.toGrpc(ResponseErrors.tooLarge(
                         answer.getPayload().size(), Math.max(0, answerBytesMax - FRAME_MARGIN)));
                 response = SessionServerCall.buildAnswer(answer.getId(), error.getStatus(), error.getTrailers());
             }

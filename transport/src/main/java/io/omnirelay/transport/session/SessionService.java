@@ -8,7 +8,7 @@ import io.omnirelay.session.v1.SessionFrame;
 import io.omnirelay.session.v1.SessionServiceGrpc;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
-import io.omnirelay.transport.http.InFlight;
+import io.omnirelay.transport.http.ConcurrentRequests;
 import io.omnirelay.transport.internal.DaemonThreads;
 import java.util.Collection;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ public final class SessionService {
     private final TransportEvents events;
     private final Executor executor;
     private final Set<ServerSession> sessions = ConcurrentHashMap.newKeySet();
-    private final InFlight inFlight;
+    private final ConcurrentRequests inFlight;
     private volatile boolean draining;
 
     private static ScheduledExecutorService createTimer() {
@@ -58,7 +58,7 @@ public final class SessionService {
             TransportEvents events,
             Executor executor) {
         this.limits = limits;
-        this.inFlight = new InFlight(limits.requestsInFlightMax());
+        this.inFlight = new ConcurrentRequests(limits.requestsInFlightMax());
         this.events = events;
         this.executor = executor;
         for (ServerServiceDefinition service : services) {
@@ -101,7 +101,7 @@ public final class SessionService {
     }
 
     /** Returns the limit on the concurrent calls of all sessions. */
-    InFlight inFlight() {
+    ConcurrentRequests inFlight() {
         return inFlight;
     }
 

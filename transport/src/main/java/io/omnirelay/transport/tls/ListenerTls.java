@@ -37,7 +37,7 @@ public final class ListenerTls {
 
     private Contexts buildContexts(ServerTls tls) {
         // BoringSSL would accept a mismatched key, and then fail every handshake.
-        CertificateChecks.requireMatchingKeys(tls);
+        ServerCertificateChecks.requireMatchingKeys(tls);
         return new Contexts(
                 TlsContexts.https(tls, modes.https()),
                 TlsContexts.grpc(tls, modes.grpc()),

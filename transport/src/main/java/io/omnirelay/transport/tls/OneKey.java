@@ -39,7 +39,7 @@ public final class OneKey extends X509ExtendedKeyManager {
     }
 
     public boolean keyMatchesCertificate() {
-        return CertificateChecks.matches(key, chain.getFirst());
+        return ServerCertificateChecks.matches(key, chain.getFirst());
     }
 
     PrivateKey key() {

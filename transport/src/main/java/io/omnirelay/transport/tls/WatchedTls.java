@@ -47,7 +47,7 @@ public final class WatchedTls {
         target.use(initialTls);
         this.activeTls = initialTls;
         this.usedSince = clock.instant();
-        this.certificates = CertificateChecks.describe(initialTls);
+        this.certificates = ServerCertificateChecks.describe(initialTls);
         List<String> problems = problems(initialTls, null);
         if (!problems.isEmpty()) {
             // Do not fail the start, because the process's other endpoints may still work.
@@ -169,7 +169,7 @@ public final class WatchedTls {
         }
         activeTls = current;
         usedSince = clock.instant();
-        certificates = CertificateChecks.describe(current);
+        certificates = ServerCertificateChecks.describe(current);
         problem = null;
         reloads++;
         Status status = status();
@@ -181,7 +181,8 @@ public final class WatchedTls {
     }
 
     private List<String> problems(ServerTls tls, @Nullable ServerTls previousTls) {
-        List<String> problems = CertificateChecks.problems(tls, previousTls, requireTrustedChain, clock.instant());
+        List<String> problems =
+                ServerCertificateChecks.problems(tls, previousTls, requireTrustedChain, clock.instant());
         return problems.isEmpty() ? target.problems(tls) : problems;
     }
 

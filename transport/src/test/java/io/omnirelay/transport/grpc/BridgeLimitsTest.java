@@ -13,7 +13,7 @@ import io.meshkit.testing.Await;
 import io.omnirelay.test.v1.BehaveRequest;
 import io.omnirelay.test.v1.BehaveResponse;
 import io.omnirelay.test.v1.LibraryServiceGrpc;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportLimits;
@@ -70,7 +70,7 @@ class BridgeLimitsTest {
     }
 
     private RegistryException refusal(Runnable call) {
-        return Errors.of(catchThrowableOfType(StatusRuntimeException.class, call::run));
+        return GrpcErrors.of(catchThrowableOfType(StatusRuntimeException.class, call::run));
     }
 
     private void behave(String padding) {

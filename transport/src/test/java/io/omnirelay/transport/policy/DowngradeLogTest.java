@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class DowngradeLogTest {
-    private static final Way WAY = new Way(TransportKind.HTTP2, Encoding.JSON);
+    private static final Way WAY = new Way(PolicyTransport.HTTP2, Encoding.JSON);
 
     private final AtomicLong now = new AtomicLong(1_000_000);
     private final DowngradeLog log = new DowngradeLog(now::get);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Struct;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 import io.omnirelay.transport.json.ProtoJson;
-import io.omnirelay.transport.policy.Finding.Severity;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import io.omnirelay.transport.policy.TransportPolicy.Verdict;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,18 +23,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PolicyEvaluatorTest {
     private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
 
-    private static final List<Endpoint> ENDPOINTS = List.of(
-            new Endpoint(
+    private static final List<PolicyEndpoint> ENDPOINTS = List.of(
+            new PolicyEndpoint(
                     "meshkit.v1.PeerService",
                     Categories.CONTROL_PLANE,
-                    List.of(TransportKind.values()),
+                    List.of(PolicyTransport.values()),
                     List.of(Encoding.PROTOBUF, Encoding.JSON)),
-            new Endpoint(
+            new PolicyEndpoint(
                     "/metrics",
                     Categories.DIAGNOSTICS,
-                    List.of(TransportKind.HTTP3, TransportKind.HTTP2, TransportKind.HTTP1),
+                    List.of(PolicyTransport.HTTP3, PolicyTransport.HTTP2, PolicyTransport.HTTP1),
                     List.of(Encoding.RAW)),
-            new Endpoint("raft", Categories.INTERNAL, List.of(TransportKind.GRPC), List.of(Encoding.PROTOBUF)));
+            new PolicyEndpoint("raft", Categories.INTERNAL, List.of(PolicyTransport.GRPC), List.of(Encoding.PROTOBUF)));
 
     private static final String STRICT =
             "{'name':'control-plane','transports':['http3','grpc'],'encodings':['protobuf']}";
@@ -210,18 +210,18 @@ class PolicyEvaluatorTest {
         long later = Instant.parse("2026-09-01T00:00:00Z").toEpochMilli();
         String service = "meshkit.v1.PeerService";
 
-        assertThat(policy.verdict(service, new Way(TransportKind.HTTP3, Encoding.PROTOBUF), now))
+        assertThat(policy.verdict(service, new Way(PolicyTransport.HTTP3, Encoding.PROTOBUF), now))
                 .isEqualTo(Verdict.PREFERRED);
-        assertThat(policy.verdict(service, new Way(TransportKind.HTTP2, Encoding.JSON), now))
+        assertThat(policy.verdict(service, new Way(PolicyTransport.HTTP2, Encoding.JSON), now))
                 .isEqualTo(Verdict.DOWNGRADE);
         // The exception is for the pair: neither half alone is allowed elsewhere.
-        assertThat(policy.verdict(service, new Way(TransportKind.HTTP3, Encoding.JSON), now))
+        assertThat(policy.verdict(service, new Way(PolicyTransport.HTTP3, Encoding.JSON), now))
                 .isEqualTo(Verdict.FORBIDDEN);
-        assertThat(policy.verdict(service, new Way(TransportKind.HTTP2, Encoding.PROTOBUF), now))
+        assertThat(policy.verdict(service, new Way(PolicyTransport.HTTP2, Encoding.PROTOBUF), now))
                 .isEqualTo(Verdict.FORBIDDEN);
-        assertThat(policy.verdict(service, new Way(TransportKind.HTTP2, Encoding.JSON), later - 1))
+        assertThat(policy.verdict(service, new Way(PolicyTransport.HTTP2, Encoding.JSON), later - 1))
                 .isEqualTo(Verdict.DOWNGRADE);
-        assertThat(policy.verdict(service, new Way(TransportKind.HTTP2, Encoding.JSON), later))
+        assertThat(policy.verdict(service, new Way(PolicyTransport.HTTP2, Encoding.JSON), later))
                 .isEqualTo(Verdict.FORBIDDEN);
     }
 
@@ -276,14 +276,14 @@ class PolicyEvaluatorTest {
     void category_registered_isServedAndCannotReplaceADefault() {
         Category bulk = new Category(
                 "bulk",
-                List.of(TransportKind.GRPC),
-                List.of(TransportKind.GRPC),
+                List.of(PolicyTransport.GRPC),
+                List.of(PolicyTransport.GRPC),
                 List.of(Encoding.PROTOBUF),
                 List.of(Encoding.PROTOBUF),
                 true);
         Categories more = Categories.defaults().with(bulk);
-        List<Endpoint> endpoints = new ArrayList<>(ENDPOINTS);
-        endpoints.add(new Endpoint("backup", "bulk", List.of(TransportKind.GRPC), List.of(Encoding.PROTOBUF)));
+        List<PolicyEndpoint> endpoints = new ArrayList<>(ENDPOINTS);
+        endpoints.add(new PolicyEndpoint("backup", "bulk", List.of(PolicyTransport.GRPC), List.of(Encoding.PROTOBUF)));
 
         Evaluation evaluation = PolicyEvaluator.evaluate(PolicyDocument.EMPTY, more, endpoints, Severity.ERROR, NOW)
                 .evaluation();

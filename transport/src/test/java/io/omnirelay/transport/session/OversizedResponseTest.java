@@ -13,7 +13,7 @@ import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.client.OmniRelayChannel;
 import io.omnirelay.transport.client.session.SessionChannel;
@@ -57,9 +57,9 @@ class OversizedResponseTest {
             channel.shutdownNow();
 
             assertThat(mutations).hasValue(1);
-            assertThat(Errors.codeOf(Status.fromThrowable(error))).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
-            assertThat(Errors.of(error).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
-            assertThat(Errors.of(error).detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
+            assertThat(GrpcErrors.codeOf(Status.fromThrowable(error))).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+            assertThat(GrpcErrors.of(error).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+            assertThat(GrpcErrors.of(error).detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
         }
     }
 

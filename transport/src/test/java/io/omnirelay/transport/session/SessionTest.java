@@ -23,7 +23,7 @@ import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.SimpleRequest;
 import io.omnirelay.test.v1.SimpleResponse;
 import io.omnirelay.test.v1.StreamingOutputRequest;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.client.OmniRelayChannel;
@@ -205,7 +205,7 @@ class SessionTest {
         assertThat(refused.getStatus()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED.value());
         Metadata trailers = new Metadata();
         SessionMetadata.decode(refused.getTrailersList(), trailers);
-        assertThat(Errors.of(Status.RESOURCE_EXHAUSTED, trailers).code()).isEqualTo(ErrorCode.OVERLOADED);
+        assertThat(GrpcErrors.of(Status.RESOURCE_EXHAUSTED, trailers).code()).isEqualTo(ErrorCode.OVERLOADED);
         Await.until(() -> fixture.hanging.get() == 4);
         stream.onNext(SessionFrame.newBuilder().addCancels(2).addCancels(99).build());
         assertThat(answer().getStatus()).isEqualTo(Status.Code.CANCELLED.value());

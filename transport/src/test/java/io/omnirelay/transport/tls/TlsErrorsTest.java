@@ -12,7 +12,7 @@ import io.omnirelay.pki.TestAuthority;
 import io.omnirelay.test.v1.BehaveRequest;
 import io.omnirelay.test.v1.LibraryServiceGrpc;
 import io.omnirelay.transport.ClientCertificates;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TlsMaterial;
@@ -108,8 +108,8 @@ class TlsErrorsTest {
     }
 
     private static RegistryException failure(LibraryFixture library, String transport, String name, TlsMaterial tls) {
-        RegistryException error =
-                Errors.of(catchThrowableOfType(StatusRuntimeException.class, () -> who(library, transport, name, tls)));
+        RegistryException error = GrpcErrors.of(
+                catchThrowableOfType(StatusRuntimeException.class, () -> who(library, transport, name, tls)));
         assertThat(error.code()).as("%s", error).isEqualTo(ErrorCode.UNAUTHENTICATED);
         assertThat(error.detail().getHint()).isNotEmpty();
         return error;

@@ -15,7 +15,7 @@ import java.util.Set;
  * Consul with its defaults. Client agents run the checks, and the caller repeats a blocking query for the passing
  * instances at a client agent of its own.
  */
-public final class ConsulDiscovery implements Discovery {
+public final class ConsulDiscovery implements DiscoverySystem {
     private static final Duration GOSSIP_PROBE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
     private static final int SERVER_PORTS = 10;
@@ -79,7 +79,7 @@ public final class ConsulDiscovery implements Discovery {
     }
 
     @Override
-    public Duration period(Fault fault) {
+    public Duration period(InstanceFault fault) {
         return fault.affectsAgent() ? GOSSIP_PROBE_INTERVAL : checkInterval;
     }
 

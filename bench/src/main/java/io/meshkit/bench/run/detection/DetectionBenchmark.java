@@ -1,8 +1,8 @@
 package io.meshkit.bench.run.detection;
 
-import io.meshkit.bench.run.quorum.Progress;
+import io.meshkit.bench.run.quorum.BenchProgress;
+import io.meshkit.process.ConditionPoller;
 import io.meshkit.process.NodeGroup;
-import io.meshkit.process.Poller;
 import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,12 +31,12 @@ public final class DetectionBenchmark {
     private static final long POLL_INTERVAL_MS = 10;
 
     private final String system;
-    private final Discovery discovery;
+    private final DiscoverySystem discovery;
     private final Duration timeout;
-    private final Progress progress;
+    private final BenchProgress progress;
 
     /** @param timeout the benchmark fails if the instances' start, or the detection of a fault, takes longer */
-    public DetectionBenchmark(String system, Discovery discovery, Duration timeout, Progress progress) {
+    public DetectionBenchmark(String system, DiscoverySystem discovery, Duration timeout, BenchProgress progress) {
         this.system = system;
         this.discovery = discovery;
         this.timeout = timeout;
@@ -44,24 +44,25 @@ public final class DetectionBenchmark {
     }
 
     /** An instance, and the faults that it gets one after another. */
-    private record Trial(List<Fault> faults, HttpService service, SupervisedProcess agent) {
+    private record Trial(List<InstanceFault> faults, HttpService service, SupervisedProcess agent) {
         List<SupervisedProcess> processes() {
             return List.of(service.process(), agent);
         }
     }
 
-    private record Measurement(Fault fault, double seconds) {}
+    private record Measurement(InstanceFault fault, double seconds) {}
 
     /**
      * Starts the system and measures. Kills the instances and agents before it returns, and if this JVM exits.
      *
      * @param firstPort the port of the healthy instance, after which each sample uses two more
      */
-    public List<DetectionResult> run(List<Fault> faults, int samples, Path directory, int firstPort)
+    public List<DetectionResult> run(List<InstanceFault> faults, int samples, Path directory, int firstPort)
             throws IOException, InterruptedException {
-        List<Fault> ordered = faults.stream().distinct().sorted().toList();
-        List<Fault> hostFaults = ordered.stream().filter(Fault::affectsAgent).toList();
-        List<Fault> serviceFaults =
+        List<InstanceFault> ordered = faults.stream().distinct().sorted().toList();
+        List<InstanceFault> hostFaults =
+                ordered.stream().filter(InstanceFault::affectsAgent).toList();
+        List<InstanceFault> serviceFaults =
                 ordered.stream().filter(fault -> !fault.affectsAgent()).toList();
         List<HttpService> sharing = new ArrayList<>(List.of(HttpService.create(HEALTHY_ID, firstPort, directory)));
         for (int i = 1; i <= samples && !serviceFaults.isEmpty(); i++) {
@@ -93,7 +94,7 @@ public final class DetectionBenchmark {
         }
     }
 
-    private DetectionResult summarize(Fault fault, List<Measurement> measurements) {
+    private DetectionResult summarize(InstanceFault fault, List<Measurement> measurements) {
         List<Double> seconds = measurements.stream()
                 .filter(measurement -> measurement.fault() == fault)
                 .map(Measurement::seconds)
@@ -108,7 +109,7 @@ public final class DetectionBenchmark {
             List<Future<List<Measurement>>> results = new ArrayList<>();
             for (Trial trial : trials) {
                 boolean independent = discovery.detectsHostsIndependently()
-                        || trial.faults().stream().noneMatch(Fault::affectsAgent);
+                        || trial.faults().stream().noneMatch(InstanceFault::affectsAgent);
                 results.add((independent ? concurrent : sequential).submit(() -> runTrial(trial)));
             }
             List<Measurement> measurements = new ArrayList<>();
@@ -127,7 +128,7 @@ public final class DetectionBenchmark {
 
     private List<Measurement> runTrial(Trial trial) throws IOException, InterruptedException {
         List<Measurement> measurements = new ArrayList<>();
-        for (Fault fault : trial.faults()) {
+        for (InstanceFault fault : trial.faults()) {
             if (!measurements.isEmpty()) {
                 recover(trial);
             }
@@ -149,7 +150,7 @@ public final class DetectionBenchmark {
         NodeGroup.awaitReady(trial.processes(), () -> discovery.callableIds().contains(id), timeout);
     }
 
-    private double measure(Trial trial, Fault fault) throws IOException, InterruptedException {
+    private double measure(Trial trial, InstanceFault fault) throws IOException, InterruptedException {
         String id = trial.service().id();
         // Lets the system settle for one period, and injects the fault at a random phase of the next one.
         long periodMs = discovery.period(fault).toMillis();
@@ -157,7 +158,7 @@ public final class DetectionBenchmark {
         requireCallable(id);
         long startNanos = System.nanoTime();
         fault.inject(trial.service(), trial.agent());
-        if (!Poller.await(
+        if (!ConditionPoller.await(
                 timeout.toMillis(),
                 POLL_INTERVAL_MS,
                 () -> !discovery.callableIds().contains(id))) {

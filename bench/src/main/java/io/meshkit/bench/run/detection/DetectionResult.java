@@ -24,7 +24,7 @@ public record DetectionResult(
                             .map(sample -> ResultTable.format("%.1f", sample))
                             .collect(Collectors.joining(" ")));
 
-    static DetectionResult of(String system, Fault fault, List<Double> seconds) {
+    static DetectionResult of(String system, InstanceFault fault, List<Double> seconds) {
         return new DetectionResult(system, fault.label(), Median.of(seconds), Collections.max(seconds), seconds);
     }
 }

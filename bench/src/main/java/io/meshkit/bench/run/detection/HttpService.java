@@ -1,8 +1,8 @@
 package io.meshkit.bench.run.detection;
 
 import com.sun.net.httpserver.HttpServer;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Jvm;
-import io.meshkit.process.NodeProcess;
 import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -27,7 +27,8 @@ public record HttpService(String id, int port, Path failureFile, SupervisedProce
                 Jvm.CLASS_PATH,
                 HttpService.class.getName(),
                 List.of(Integer.toString(port), failureFile.toString()));
-        NodeProcess.Spec spec = new NodeProcess.Spec(command, directory, directory.resolve(id + ".log"), Map.of());
+        BackgroundProcess.Spec spec =
+                new BackgroundProcess.Spec(command, directory, directory.resolve(id + ".log"), Map.of());
         return new HttpService(id, port, failureFile, SupervisedProcess.of(id, spec));
     }
 

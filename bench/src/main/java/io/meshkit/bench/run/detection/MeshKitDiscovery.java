@@ -3,7 +3,7 @@ package io.meshkit.bench.run.detection;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.ServiceCache;
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Omnirelay;
 import io.meshkit.process.ScratchQuorum;
 import io.meshkit.process.SupervisedProcess;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The registry with its defaults. {@code mesh agent} runs the checks, and the caller uses a {@link ServiceCache}. */
-public final class MeshKitDiscovery implements Discovery {
+public final class MeshKitDiscovery implements DiscoverySystem {
     private static final Duration DEFAULT_CHECK_INTERVAL = Duration.ofSeconds(2);
     /** A third of the default TTL of an agent's leases. */
     private static final Duration DEFAULT_RENEWAL_INTERVAL = Duration.ofSeconds(5);
@@ -58,7 +58,7 @@ public final class MeshKitDiscovery implements Discovery {
                 directory.resolve(name + ".yaml"), JsonWriter.compact(Mapping.of("services", definitions)));
         return new SupervisedProcess(name, directory.resolve(name + ".log")) {
             @Override
-            protected NodeProcess launch() throws IOException {
+            protected BackgroundProcess launch() throws IOException {
                 return launcher.start(
                         console(), "mesh", "agent", "--context=" + quorum.clientConfigFile(), "-f", file.toString());
             }
@@ -81,7 +81,7 @@ public final class MeshKitDiscovery implements Discovery {
     }
 
     @Override
-    public Duration period(Fault fault) {
+    public Duration period(InstanceFault fault) {
         return fault.affectsAgent() ? DEFAULT_RENEWAL_INTERVAL : DEFAULT_CHECK_INTERVAL;
     }
 

@@ -5,11 +5,11 @@ import com.google.gson.JsonObject;
 import io.meshkit.bench.run.quorum.LocalNodes;
 import io.meshkit.bench.run.quorum.RunningQuorum;
 import io.meshkit.bench.run.quorum.TargetNode;
+import io.meshkit.process.BackgroundProcess;
 import io.meshkit.process.Cleanup;
-import io.meshkit.process.Commands;
-import io.meshkit.process.NodeProcess;
+import io.meshkit.process.ConditionPoller;
+import io.meshkit.process.ExternalPrograms;
 import io.meshkit.process.Omnirelay;
-import io.meshkit.process.Poller;
 import io.meshkit.process.ScratchQuorum;
 import io.omnirelay.transport.internal.formats.JsonTrees;
 import java.io.IOException;
@@ -89,7 +89,7 @@ final class Deployment implements AutoCloseable {
                 .directory(file(".").toFile());
         builder.environment().putAll(environment());
         long startNanos = System.nanoTime();
-        Commands.Outcome outcome = Commands.tryRun(builder, Commands.NO_INPUT, STEP_TIMEOUT);
+        ExternalPrograms.Outcome outcome = ExternalPrograms.tryRun(builder, ExternalPrograms.NO_INPUT, STEP_TIMEOUT);
         double seconds = Result.secondsSince(startNanos);
         String name = String.join(" ", arguments).replaceAll("\\W+", "-");
         Files.writeString(logs.resolve(name.substring(0, Math.min(name.length(), 80)) + ".txt"), outcome.output());
@@ -105,14 +105,14 @@ final class Deployment implements AutoCloseable {
     }
 
     /** Starts a program that runs until the quorum is stopped, and waits until it is ready. */
-    void startHelper(String name, List<String> command, Poller.Condition<IOException> ready)
+    void startHelper(String name, List<String> command, ConditionPoller.Condition<IOException> ready)
             throws IOException, InterruptedException {
-        NodeProcess process =
-                NodeProcess.start(new NodeProcess.Spec(command, file("."), logs.resolve(name + ".log"), environment()));
+        BackgroundProcess process = BackgroundProcess.start(
+                new BackgroundProcess.Spec(command, file("."), logs.resolve(name + ".log"), environment()));
         helpers.add(new Cleanup(name, () -> {
             var unused = process.stop(Duration.ofSeconds(20));
         }));
-        if (!Poller.await(STEP_TIMEOUT.toMillis(), 50, () -> !process.isAlive() || ready.holds())
+        if (!ConditionPoller.await(STEP_TIMEOUT.toMillis(), 50, () -> !process.isAlive() || ready.holds())
                 || !process.isAlive()) {
             throw new IOException(name + " did not become ready: " + process.lastLines(1));
         }

@@ -17,12 +17,12 @@ final class EtcdSteps {
     private EtcdSteps() {}
 
     /** Returns no steps unless etcd and etcdctl are on the PATH. */
-    static List<Step> ifInstalled(Step quorumDown) {
+    static List<TimedStep> ifInstalled(TimedStep quorumDown) {
         if (!SystemKind.isOnPath("etcd") || !SystemKind.isOnPath("etcdctl")) {
             return List.of();
         }
-        Step save = etcdctl("etcdctl snapshot save, same records", "snapshot", "save", "etcd.db")
-                .after(quorumDown, new Step("start of etcd", d -> Result.timed(() -> startAndFill(d))));
+        TimedStep save = etcdctl("etcdctl snapshot save, same records", "snapshot", "save", "etcd.db")
+                .after(quorumDown, new TimedStep("start of etcd", d -> Result.timed(() -> startAndFill(d))));
         return List.of(
                 save,
                 etcdctl("etcdctl snapshot status", "snapshot", "status", "etcd.db")
@@ -34,11 +34,11 @@ final class EtcdSteps {
                                 "etcd.db",
                                 "--data-dir=etcd-restored")
                         .after(save),
-                new Step("etcd snapshot, KiB", d -> d.sizeKib("etcd.db")).after(save));
+                new TimedStep("etcd snapshot, KiB", d -> d.sizeKib("etcd.db")).after(save));
     }
 
-    private static Step etcdctl(String name, String... arguments) {
-        return new Step(name, d -> d.run(0, List.of("etcdctl", "--endpoints=" + url(d, CLIENT_PORT)), arguments));
+    private static TimedStep etcdctl(String name, String... arguments) {
+        return new TimedStep(name, d -> d.run(0, List.of("etcdctl", "--endpoints=" + url(d, CLIENT_PORT)), arguments));
     }
 
     private static String url(Deployment deployment, int portOffset) {

@@ -16,7 +16,7 @@ public final class EverydayBenchmark {
     }
 
     private final MeshData.Shape shape;
-    private final List<Step> selection;
+    private final List<TimedStep> selection;
 
     /**
      * Selects the steps whose name contains the text.
@@ -38,27 +38,27 @@ public final class EverydayBenchmark {
         try (Deployment deployment = new Deployment(new MeshData(shape, scale), basePort, logs)) {
             deployment.start();
             Map<String, Result> results = new HashMap<>();
-            for (Step step : Steps.loading(shape)) {
+            for (TimedStep step : Steps.loading(shape)) {
                 Result result = runOnce(step, deployment, results);
                 listener.onResult(step.name(), result);
                 if (result.value() == null) {
                     return;
                 }
             }
-            for (Step step : selection) {
+            for (TimedStep step : selection) {
                 listener.onResult(step.name(), runOnce(step, deployment, results));
             }
         }
     }
 
-    private static Result runOnce(Step step, Deployment deployment, Map<String, Result> results)
+    private static Result runOnce(TimedStep step, Deployment deployment, Map<String, Result> results)
             throws InterruptedException {
         Result result = results.get(step.name());
         if (result != null) {
             return result;
         }
         try {
-            for (Step needed : step.needs()) {
+            for (TimedStep needed : step.needs()) {
                 Result earlier = runOnce(needed, deployment, results);
                 if (earlier.value() == null) {
                     throw new IOException(needed.name() + ": " + earlier.note());

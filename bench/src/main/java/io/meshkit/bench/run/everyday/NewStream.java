@@ -14,7 +14,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.meshkit.bench.run.quorum.TargetNode;
 import io.meshkit.domain.rows.Bytes;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,8 @@ final class NewStream {
     static void warmUp(TargetNode node) throws IOException, InterruptedException {
         ManagedChannel channel = node.connect();
         try {
-            if (!Poller.await(TIMEOUT_SECONDS * 1_000, 20, () -> channel.getState(true) == ConnectivityState.READY)) {
+            if (!ConditionPoller.await(
+                    TIMEOUT_SECONDS * 1_000, 20, () -> channel.getState(true) == ConnectivityState.READY)) {
                 throw new IOException("failed to connect to " + node.endpoint());
             }
         } finally {

@@ -24,8 +24,8 @@ final class Steps {
     private Steps() {}
 
     /** Returns the steps that load the data, which always run. */
-    static List<Step> loading(MeshData.Shape shape) {
-        Step importing = mesh("import", "import mesh.yaml");
+    static List<TimedStep> loading(MeshData.Shape shape) {
+        TimedStep importing = mesh("import", "import mesh.yaml");
         return switch (shape) {
             case WIDE -> List.of(importing);
             case DEEP ->
@@ -35,22 +35,22 @@ final class Steps {
         };
     }
 
-    static List<Step> all() {
+    static List<TimedStep> all() {
         return Stream.of(files(), lists(), history(), placement(), discovery(), maintenance())
                 .flatMap(List::stream)
                 .toList();
     }
 
-    private static List<Step> files() {
+    private static List<TimedStep> files() {
         return List.of(
                 mesh("peers get (the cost of any command)", "peers get p-000007"),
                 mesh("export", "export -o export.yaml"),
                 mesh("apply, no change", "apply -f mesh.yaml"),
-                new Step("diff, one change", d -> d.omnirelay(1, "mesh", "diff", "-f", "changed.yaml")),
+                new TimedStep("diff, one change", d -> d.omnirelay(1, "mesh", "diff", "-f", "changed.yaml")),
                 mesh("apply, one change", "apply -f changed.yaml"));
     }
 
-    private static List<Step> lists() {
+    private static List<TimedStep> lists() {
         return List.of(
                 mesh("peers list"),
                 mesh("peers list -l team=t7"),
@@ -84,8 +84,8 @@ final class Steps {
                                 Result.timed(() -> http.readInitialState("/meshkit/peers:watch") / 1_024 + " KiB")));
     }
 
-    private static List<Step> history() {
-        Step change = new Step("a change by alice", d -> {
+    private static List<TimedStep> history() {
+        TimedStep change = new TimedStep("a change by alice", d -> {
                     Files.writeString(d.file("since"), Instant.now().toString());
                     return d.omnirelay(
                             0,
@@ -93,7 +93,7 @@ final class Steps {
                                     "mesh --context ./alice peers label p-000007 seen=yes --ticket OPS-7 --request-id request-7"));
                 })
                 .after(mesh("access grant alice --as operator --context-out alice"));
-        Step team = new Step(
+        TimedStep team = new TimedStep(
                 "access of a team",
                 d -> d.omnirelay(
                         0,
@@ -106,7 +106,7 @@ final class Steps {
                         .after(change),
                 mesh("audit by kind", "audit list --kind config"),
                 mesh("audit by actor", "audit list --actor alice").after(change),
-                new Step(
+                new TimedStep(
                                 "audit by time",
                                 d -> d.omnirelay(
                                         0, words("mesh audit list --since", Files.readString(d.file("since")))))
@@ -125,13 +125,13 @@ final class Steps {
                         .after(team),
                 mesh("audit, team of one namespace", "--context ./team audit list")
                         .after(team),
-                new Step("doctor", d -> d.omnirelay(0, "doctor")));
+                new TimedStep("doctor", d -> d.omnirelay(0, "doctor")));
     }
 
-    private static List<Step> placement() {
-        Step policy = mesh(
+    private static List<TimedStep> placement() {
+        TimedStep policy = mesh(
                 "shards rebalance policy put big --mode manual --owners peers --peer-role store --peer-selector tier");
-        Step plan = new Step("rebalance plan", d -> {
+        TimedStep plan = new TimedStep("rebalance plan", d -> {
             Result result = d.omnirelay(0, words("mesh shards rebalance plan big"));
             // An open plan would change what the later steps do.
             d.omnirelay(0, words("mesh shards rebalance cancel big --yes"));
@@ -161,54 +161,57 @@ final class Steps {
                         .after(policy));
     }
 
-    private static List<Step> discovery() {
-        Step grpc = new Step(
+    private static List<TimedStep> discovery() {
+        TimedStep grpc = new TimedStep(
                 "first gRPC connection",
                 d -> Result.timed(() -> {
                     NewStream.warmUp(d.node());
                     return "";
                 }));
         // DNS is off by default. It gets a restart of its own, so that the timed one changes no setting.
-        Step dns = new Step("restart with DNS", d -> d.restartFollower("\ndns: {port: " + d.port(DNS_PORT) + "}\n"));
+        TimedStep dns =
+                new TimedStep("restart with DNS", d -> d.restartFollower("\ndns: {port: " + d.port(DNS_PORT) + "}\n"));
         return List.of(
-                new Step(
+                new TimedStep(
                                 "xDS, all clusters",
                                 d -> Result.timed(() -> NewStream.awaitClusters(
                                                 d.node(), d.data().services()) + " clusters"))
                         .after(grpc),
-                new Step(
+                new TimedStep(
                                 "xDS, endpoints of the large service",
                                 d -> Result.timed(() -> NewStream.awaitEndpoints(
                                                 d.node(), "web", d.data().webPeers()) + " endpoints"))
                         .after(grpc),
-                new Step("restart of one node", d -> d.restartFollower("")),
-                new Step(
+                new TimedStep("restart of one node", d -> d.restartFollower("")),
+                new TimedStep(
                                 "DNS A, service of 10",
                                 d -> Dns.lookUp(d.port(DNS_PORT), d.data().smallService(), Dns.TYPE_A))
                         .after(dns),
-                new Step("DNS A, large service", d -> Dns.lookUp(d.port(DNS_PORT), "web", Dns.TYPE_A)).after(dns),
-                new Step("DNS SRV, large service", d -> Dns.lookUp(d.port(DNS_PORT), "web", Dns.TYPE_SRV)).after(dns));
+                new TimedStep("DNS A, large service", d -> Dns.lookUp(d.port(DNS_PORT), "web", Dns.TYPE_A)).after(dns),
+                new TimedStep("DNS SRV, large service", d -> Dns.lookUp(d.port(DNS_PORT), "web", Dns.TYPE_SRV))
+                        .after(dns));
     }
 
     /** The agent starts late so that it slows no other step, and the recovery needs the quorum to be down. */
-    private static List<Step> maintenance() {
-        Step backup = mesh("backup save", "backup save mesh.backup");
-        Step agent = new Step("Consul API, start of the agent", d -> d.startAgent(AGENT_PORT));
-        Step down = new Step("quorum down", Deployment::stop);
-        Step recover = new Step("quorum recover --no-start", d -> d.recover("mesh.backup")).after(backup, down);
-        List<Step> steps = new ArrayList<>(List.of(
-                new Step("quorum hash", d -> d.omnirelay(0, "quorum", "hash")),
+    private static List<TimedStep> maintenance() {
+        TimedStep backup = mesh("backup save", "backup save mesh.backup");
+        TimedStep agent = new TimedStep("Consul API, start of the agent", d -> d.startAgent(AGENT_PORT));
+        TimedStep down = new TimedStep("quorum down", Deployment::stop);
+        TimedStep recover =
+                new TimedStep("quorum recover --no-start", d -> d.recover("mesh.backup")).after(backup, down);
+        List<TimedStep> steps = new ArrayList<>(List.of(
+                new TimedStep("quorum hash", d -> d.omnirelay(0, "quorum", "hash")),
                 backup,
                 mesh("backup verify", "backup verify mesh.backup").after(backup),
                 mesh("backup restore --replace", "backup restore mesh.backup --replace")
                         .after(backup),
-                new Step("backup file, KiB", d -> d.sizeKib("mesh.backup")).after(backup),
-                new Step("largest peak of a node's resident memory, MiB", Deployment::peakMemoryMib),
+                new TimedStep("backup file, KiB", d -> d.sizeKib("mesh.backup")).after(backup),
+                new TimedStep("largest peak of a node's resident memory, MiB", Deployment::peakMemoryMib),
                 agent,
                 consul("catalog of services", "/v1/catalog/services").after(agent),
                 consul("health of the large service", "/v1/health/service/web").after(agent),
                 recover,
-                new Step("quorum recover, start of the nodes", Deployment::startRecovered).after(recover)));
+                new TimedStep("quorum recover, start of the nodes", Deployment::startRecovered).after(recover)));
         steps.addAll(EtcdSteps.ifInstalled(down));
         return steps;
     }
@@ -228,12 +231,12 @@ final class Steps {
         return 3 * rounds + " changes";
     }
 
-    private static Step mesh(String command) {
+    private static TimedStep mesh(String command) {
         return mesh(command, command);
     }
 
-    private static Step mesh(String name, String command, String... moreArguments) {
-        return new Step(name, d -> d.omnirelay(0, words("mesh " + command, moreArguments)));
+    private static TimedStep mesh(String name, String command, String... moreArguments) {
+        return new TimedStep(name, d -> d.omnirelay(0, words("mesh " + command, moreArguments)));
     }
 
     /** Splits the command at its spaces. The further arguments may contain spaces. */
@@ -242,19 +245,19 @@ final class Steps {
                 .toArray(String[]::new);
     }
 
-    private static Step rest(String name, String path) {
+    private static TimedStep rest(String name, String path) {
         return http("REST " + name, (d, http) -> http.list(path));
     }
 
-    private static Step console(String page, String... paths) {
+    private static TimedStep console(String page, String... paths) {
         return http(
                 "console, " + page,
                 (d, http) -> http.loadPage(
                         Stream.concat(CONSOLE_FRAME.stream(), Stream.of(paths)).toList()));
     }
 
-    private static Step consul(String name, String path) {
-        return new Step("Consul API, " + name, d -> {
+    private static TimedStep consul(String name, String path) {
+        return new TimedStep("Consul API, " + name, d -> {
             try (Http agent = Http.local(d.port(AGENT_PORT))) {
                 int characters = agent.send("GET", path, "").length();
                 return new Result(agent.list(path).value(), characters + " characters");
@@ -266,8 +269,8 @@ final class Steps {
         Result run(Deployment deployment, Http http) throws IOException, InterruptedException;
     }
 
-    private static Step http(String name, HttpAction action) {
-        return new Step(name, d -> {
+    private static TimedStep http(String name, HttpAction action) {
+        return new TimedStep(name, d -> {
             try (Http http = Http.to(d.node())) {
                 return action.run(d, http);
             }

@@ -1,6 +1,6 @@
 package io.meshkit.bench.run.fleet;
 
-import io.meshkit.bench.systems.Instance;
+import io.meshkit.bench.systems.FleetInstance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +53,7 @@ final class Fleet implements AutoCloseable {
         void runInBackground() throws InterruptedException;
     }
 
-    private final List<Instance> instances;
+    private final List<FleetInstance> instances;
     private final Duration ttl;
     private final int serviceCount;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -68,7 +68,7 @@ final class Fleet implements AutoCloseable {
     private final AtomicLong expectedNotifications = new AtomicLong();
 
     /** @param ttl the TTL of the leases; pauses between keep-alives and between retries are fractions of it */
-    Fleet(List<Instance> instances, Duration ttl) {
+    Fleet(List<FleetInstance> instances, Duration ttl) {
         this.instances = List.copyOf(instances);
         this.ttl = ttl;
         this.serviceCount = Math.ceilDiv(instances.size(), INSTANCES_PER_SERVICE);
@@ -81,7 +81,7 @@ final class Fleet implements AutoCloseable {
             int number = i;
             runInBackground(() -> {
                 sleepTtlFraction(0, 0.5);
-                Instance instance = instances.get(number);
+                FleetInstance instance = instances.get(number);
                 register(instance, serviceName(number), "instance-" + number);
                 pendingRegistrations.countDown();
                 watch(instance, serviceName(number + 1));
@@ -119,12 +119,12 @@ final class Fleet implements AutoCloseable {
         return "service-" + number % serviceCount;
     }
 
-    private void register(Instance instance, String service, String id) throws InterruptedException {
-        Instance.Lease lease = retryUntilSuccess(() -> instance.register(service, id));
+    private void register(FleetInstance instance, String service, String id) throws InterruptedException {
+        FleetInstance.Lease lease = retryUntilSuccess(() -> instance.register(service, id));
         runInBackground(() -> keepAlive(lease));
     }
 
-    private void keepAlive(Instance.Lease lease) throws InterruptedException {
+    private void keepAlive(FleetInstance.Lease lease) throws InterruptedException {
         boolean alive = true;
         while (alive) {
             // A timer counts the keep-alive as late once the TTL has passed, because a hanging call might not return
@@ -137,7 +137,7 @@ final class Fleet implements AutoCloseable {
         lostLeases.incrementAndGet();
     }
 
-    private void watch(Instance instance, String service) throws InterruptedException {
+    private void watch(FleetInstance instance, String service) throws InterruptedException {
         // Only an endpoint's first event is timed. It can change again, for example when its lease expires.
         Set<String> notifiedIds = ConcurrentHashMap.newKeySet();
         Consumer<String> onChange = id -> {

@@ -2,7 +2,7 @@ package io.meshkit.bench.run.fleet;
 
 import io.meshkit.bench.run.quorum.CpuMeter;
 import io.meshkit.bench.run.quorum.LocalNodes;
-import io.meshkit.bench.systems.Instance;
+import io.meshkit.bench.systems.FleetInstance;
 import io.meshkit.bench.systems.SystemUnderTest;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,7 +79,7 @@ public final class FleetRun {
                 return;
             }
             // Waits for the last watches to open, and for keep-alives that the burst of registrations delayed.
-            measure("settling", fleet, () -> Thread.sleep(Instance.TTL));
+            measure("settling", fleet, () -> Thread.sleep(FleetInstance.TTL));
             String leader = measure("steady", fleet, () -> addEndpointsPeriodically(fleet));
             measure("leader-loss", fleet, () -> {
                 system.kill(leader);
@@ -97,7 +97,7 @@ public final class FleetRun {
 
     private static Fleet createFleet(SystemUnderTest system, int instances) throws IOException {
         return new Fleet(
-                IntStream.range(0, instances).mapToObj(system.instanceFactory()).toList(), Instance.TTL);
+                IntStream.range(0, instances).mapToObj(system.instanceFactory()).toList(), FleetInstance.TTL);
     }
 
     private void addEndpointsPeriodically(Fleet fleet) throws InterruptedException {

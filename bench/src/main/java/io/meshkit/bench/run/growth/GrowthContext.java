@@ -1,7 +1,7 @@
 package io.meshkit.bench.run.growth;
 
+import io.meshkit.bench.run.quorum.BenchProgress;
 import io.meshkit.bench.run.quorum.LocalNodes;
-import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public record GrowthContext(
         LocalNodes nodes,
         GrowthResults results,
         GrowthFiles files,
-        Progress progress) {
+        BenchProgress progress) {
     /** Returns a driver for the first {@code shards} shards of the benchmark's namespace. */
     Driver driver(int shards) {
         return drivers.apply(Dataset.of(plan.namespace(), shards, plan.valueBytes()));

@@ -1,6 +1,6 @@
 package io.meshkit.bench.run.growth;
 
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import java.time.Duration;
 import java.util.List;
 
@@ -9,7 +9,7 @@ import java.util.List;
  * watchers.
  *
  * @param shards the numbers of shards, ascending and positive
- * @param workloads the closed-loop workloads ({@link Workload.Kind#LOOP}) to measure at each number of shards
+ * @param workloads the closed-loop workloads ({@link BenchmarkWorkload.Kind#LOOP}) to measure at each number of shards
  * @param outstanding the number of calls in flight
  * @param watchers the numbers of watchers, ascending and positive; may be empty
  * @param rate changes per second while watchers are measured
@@ -17,7 +17,7 @@ import java.util.List;
  */
 public record GrowthPlan(
         List<Integer> shards,
-        List<Workload> workloads,
+        List<BenchmarkWorkload> workloads,
         int outstanding,
         Duration warmup,
         Duration duration,

@@ -2,7 +2,7 @@ package io.meshkit.bench.run.growth;
 
 import io.meshkit.bench.run.loop.Sample;
 import io.meshkit.bench.run.watch.WatchSample;
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +22,7 @@ final class GrowthPlots {
     /** Plots CPU time per call and memory against the number of shards. */
     static String plotByShards(GrowthResults results) {
         List<Plot.Series> cpuSeries = new ArrayList<>();
-        for (Workload workload : results.plan().workloads()) {
+        for (BenchmarkWorkload workload : results.plan().workloads()) {
             List<Plot.Point> points = new ArrayList<>();
             for (SizeStep step : results.sizes()) {
                 for (Sample sample : step.samples()) {

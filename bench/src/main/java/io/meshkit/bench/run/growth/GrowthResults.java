@@ -8,7 +8,7 @@ import com.google.gson.JsonObject;
 import io.meshkit.bench.run.loop.Results;
 import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.Machine;
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -114,7 +114,8 @@ public final class GrowthResults {
         json.add("shards", GSON.toJsonTree(plan.shards()));
         json.add(
                 "works",
-                GSON.toJsonTree(plan.workloads().stream().map(Workload::label).toList()));
+                GSON.toJsonTree(
+                        plan.workloads().stream().map(BenchmarkWorkload::label).toList()));
         json.addProperty("outstanding", plan.outstanding());
         json.addProperty("warmupMs", plan.warmup().toMillis());
         json.addProperty("durationMs", plan.duration().toMillis());

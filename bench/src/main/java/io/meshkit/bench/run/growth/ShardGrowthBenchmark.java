@@ -2,14 +2,14 @@ package io.meshkit.bench.run.growth;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.bench.run.loop.BenchmarkPlan;
+import io.meshkit.bench.run.loop.BenchmarkTarget;
 import io.meshkit.bench.run.loop.KeyLoader;
 import io.meshkit.bench.run.loop.OperationStats;
 import io.meshkit.bench.run.loop.Runner;
 import io.meshkit.bench.run.loop.Sample;
-import io.meshkit.bench.run.loop.Target;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Stamps;
-import io.meshkit.bench.systems.Workload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class ShardGrowthBenchmark {
     private static final int FIRST_ROUND = 1;
     private static final int WATCHERS = 1;
     private static final List<Integer> NO_ARRIVALS = List.of();
-    private static final List<Target> NO_FIXED_TARGETS = List.of();
+    private static final List<BenchmarkTarget> NO_FIXED_TARGETS = List.of();
     private static final String TARGET_NAME = "meshkit";
 
     private final GrowthContext context;
@@ -96,8 +96,8 @@ public final class ShardGrowthBenchmark {
                         WATCHERS),
                 NO_FIXED_TARGETS,
                 context.progress());
-        Target target = Target.withExistingKeys(TARGET_NAME, driver, context.nodes());
-        for (Workload workload : plan.workloads()) {
+        BenchmarkTarget target = BenchmarkTarget.withExistingKeys(TARGET_NAME, driver, context.nodes());
+        for (BenchmarkWorkload workload : plan.workloads()) {
             // A "cell" is a workload at a number of calls in flight. The result is null if the workload is unsupported.
             Sample sample = runner.measure(target, new BenchmarkPlan.Cell(workload, plan.outstanding()), FIRST_ROUND);
             if (sample == null) {

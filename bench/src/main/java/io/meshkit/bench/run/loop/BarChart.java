@@ -23,11 +23,11 @@ final class BarChart {
     private BarChart() {}
 
     /** Draws the chart for the summaries, which must all belong to one workload. */
-    static Svg draw(List<Summary> summaries) {
+    static Svg draw(List<CellSummary> summaries) {
         Map<String, Integer> seriesIndexBySystem = new LinkedHashMap<>();
-        Map<String, List<Summary>> groups = new LinkedHashMap<>();
+        Map<String, List<CellSummary>> groups = new LinkedHashMap<>();
         double maxRate = 0;
-        for (Summary summary : summaries) {
+        for (CellSummary summary : summaries) {
             seriesIndexBySystem.putIfAbsent(summary.system(), seriesIndexBySystem.size());
             groups.computeIfAbsent(summary.cell().loadHeading(), load -> new ArrayList<>())
                     .add(summary);
@@ -37,10 +37,10 @@ final class BarChart {
         svg.legend(MARGIN_LEFT, 4, List.copyOf(seriesIndexBySystem.keySet()));
         double groupWidth = (double) (WIDTH - 2 * MARGIN_LEFT) / Math.max(1, groups.size());
         int group = 0;
-        for (Map.Entry<String, List<Summary>> groupEntry : groups.entrySet()) {
+        for (Map.Entry<String, List<CellSummary>> groupEntry : groups.entrySet()) {
             double x = MARGIN_LEFT + group++ * groupWidth;
             double barWidth = groupWidth * (1 - GROUP_GAP_FRACTION) / Math.max(1, seriesIndexBySystem.size());
-            for (Summary summary : groupEntry.getValue()) {
+            for (CellSummary summary : groupEntry.getValue()) {
                 int seriesIndex = seriesIndexBySystem.getOrDefault(summary.system(), 0);
                 drawBar(
                         svg,

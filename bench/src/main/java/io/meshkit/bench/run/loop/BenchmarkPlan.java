@@ -1,6 +1,6 @@
 package io.meshkit.bench.run.loop;
 
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,10 +13,10 @@ import java.util.List;
  * @param warmupRounds the number of initial rounds whose results are not counted
  * @param warmupTimeMax if positive, each system repeats such rounds until it has settled, for at most this time
  * @param rounds how many times everything is measured; the median is reported
- * @param watchers the number of watches in the {@link Workload#WATCH} workload
+ * @param watchers the number of watches in the {@link BenchmarkWorkload#WATCH} workload
  */
 public record BenchmarkPlan(
-        List<Workload> workloads,
+        List<BenchmarkWorkload> workloads,
         List<Integer> outstanding,
         List<Integer> arrivals,
         Duration warmup,
@@ -34,13 +34,13 @@ public record BenchmarkPlan(
      * @param outstanding the number of calls in flight, or 0 in an open loop
      * @param arrivalsPerSecond the rate at which calls start, or 0 in a closed loop
      */
-    public record Cell(Workload workload, int outstanding, int arrivalsPerSecond) {
+    public record Cell(BenchmarkWorkload workload, int outstanding, int arrivalsPerSecond) {
         /** Creates the case of a closed loop. */
-        public Cell(Workload workload, int outstanding) {
+        public Cell(BenchmarkWorkload workload, int outstanding) {
             this(workload, outstanding, 0);
         }
 
-        static Cell atRate(Workload workload, int arrivalsPerSecond) {
+        static Cell atRate(BenchmarkWorkload workload, int arrivalsPerSecond) {
             return new Cell(workload, 0, arrivalsPerSecond);
         }
 
@@ -61,7 +61,7 @@ public record BenchmarkPlan(
     /** Returns the cells in the order in which each round measures them, omitting workloads that restart nodes. */
     List<Cell> cells() {
         List<Cell> cells = new ArrayList<>();
-        for (Workload workload : workloads) {
+        for (BenchmarkWorkload workload : workloads) {
             if (workload.kind().restartsNodes()) {
                 continue;
             }
@@ -73,15 +73,15 @@ public record BenchmarkPlan(
         return cells;
     }
 
-    /** Returns true if a workload reads or writes the benchmark's keys, as all do except {@link Workload#FLEET}. */
+    /** Returns true if a workload reads or writes the benchmark's keys, as all do except {@link BenchmarkWorkload#FLEET}. */
     public boolean needsKeys() {
-        return workloads.stream().anyMatch(workload -> workload != Workload.FLEET);
+        return workloads.stream().anyMatch(workload -> workload != BenchmarkWorkload.FLEET);
     }
 
     /** Returns the workloads that time a single event per round, such as a failover. */
-    public List<Workload> recoveryWorkloads() {
+    public List<BenchmarkWorkload> recoveryWorkloads() {
         return workloads.stream()
-                .filter(workload -> workload.kind() == Workload.Kind.TIME)
+                .filter(workload -> workload.kind() == BenchmarkWorkload.Kind.TIME)
                 .toList();
     }
 }

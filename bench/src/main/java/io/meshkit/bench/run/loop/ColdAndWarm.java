@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A row of the table of {@code bench run --until-warm}, which has the cold figures next to the warm ones. */
 record ColdAndWarm(
         Sample cold,
-        Summary warm,
+        CellSummary warm,
         @Nullable Double coldRatio,
         @Nullable Double warmRatio) {
     static final ResultTable<ColdAndWarm> TABLE = new ResultTable<ColdAndWarm>()
@@ -27,7 +27,7 @@ record ColdAndWarm(
     static List<ColdAndWarm> rows(Results results) {
         List<ColdAndWarm> rows = new ArrayList<>();
         String baseline = baseline(results);
-        for (Summary warm : results.summaries()) {
+        for (CellSummary warm : results.summaries()) {
             Sample cold = results.firstWarmupRound(warm.system(), warm.cell());
             if (cold == null) {
                 continue;

@@ -5,7 +5,7 @@ import static io.meshkit.report.ResultTable.format;
 import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.Machine;
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.report.HtmlPage;
 import io.meshkit.report.HtmlPage.StatusCell;
 import io.meshkit.report.ResultTable;
@@ -76,40 +76,40 @@ public final class HtmlReport {
         addRecoveryTimes();
         addFleetSection();
         addTrickleSection();
-        Set<Workload> workloads = new LinkedHashSet<>();
+        Set<BenchmarkWorkload> workloads = new LinkedHashSet<>();
         results.summaries().forEach(summary -> workloads.add(summary.cell().workload()));
         workloads.forEach(this::addWorkloadSection);
         addMemorySection();
     }
 
-    private void addWorkloadSection(Workload workload) {
-        List<Summary> summaries = results.summaries().stream()
+    private void addWorkloadSection(BenchmarkWorkload workload) {
+        List<CellSummary> summaries = results.summaries().stream()
                 .filter(summary -> summary.cell().workload() == workload)
                 .toList();
         page.heading(workload.label());
-        if (workload == Workload.WATCH) {
+        if (workload == BenchmarkWorkload.WATCH) {
             addParagraph(
                     "%d watches; outstanding puts; what is counted is deliveries, latency is from the start of a put to"
                             + " the callback.",
                     results.plan().watchers());
         }
         page.chart(BarChart.draw(summaries));
-        new ResultTable<Summary>()
-                .text("system", Summary::system)
+        new ResultTable<CellSummary>()
+                .text("system", CellSummary::system)
                 .text("outstanding", summary -> summary.cell().load())
-                .number("per second", "%,.0f", Summary::perSecond)
+                .number("per second", "%,.0f", CellSummary::perSecond)
                 .text("p50 ms", summary -> formatLatency(summary.p50Ms()))
                 .text("p99 ms", summary -> formatLatency(summary.p99Ms()))
                 .text("p99.9 ms", summary -> formatLatency(summary.p999Ms()))
-                .number("server CPU µs", "%.1f", Summary::serverMicros)
-                .number("client CPU µs", "%.1f", Summary::clientMicros)
+                .number("server CPU µs", "%.1f", CellSummary::serverMicros)
+                .number("client CPU µs", "%.1f", CellSummary::clientMicros)
                 .text("failures", summary -> OperationStats.formatErrors(summary.errors()))
                 .addTo(page, summaries);
         addRatioTable(workload);
     }
 
     /** Adds a table of the registry's throughput relative to each other system. */
-    private void addRatioTable(Workload workload) {
+    private void addRatioTable(BenchmarkWorkload workload) {
         record Pair(String registry, String other) {}
         List<Pair> pairs = results.systemNames(true).stream()
                 .flatMap(registry -> results.systemNames(false).stream().map(other -> new Pair(registry, other)))

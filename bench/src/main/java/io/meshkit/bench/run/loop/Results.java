@@ -9,7 +9,7 @@ import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class Results {
     private record CellKey(String system, BenchmarkPlan.Cell cell) {}
 
     /** Identifies a workload that times a single event per round, such as a failover. */
-    record RecoveryKey(String system, Workload workload) {}
+    record RecoveryKey(String system, BenchmarkWorkload workload) {}
 
     public Results(BenchmarkPlan plan, Machine machine, @Nullable FsyncLatency disk, Instant startedAt) {
         this.plan = plan;
@@ -97,7 +97,7 @@ public final class Results {
     }
 
     /** Adds the recovery time of one round in milliseconds, or NaN if the system did not recover in time. */
-    public void addRecoveryTime(String system, Workload workload, double ms) {
+    public void addRecoveryTime(String system, BenchmarkWorkload workload, double ms) {
         recoveryTimesMs
                 .computeIfAbsent(new RecoveryKey(system, workload), unusedKey -> new ArrayList<>())
                 .add(ms);
@@ -152,8 +152,8 @@ public final class Results {
     }
 
     /** Returns a summary of each cell measured so far, in the order of measurement. */
-    public List<Summary> summaries() {
-        return samples.values().stream().map(Summary::of).toList();
+    public List<CellSummary> summaries() {
+        return samples.values().stream().map(CellSummary::of).toList();
     }
 
     Machine machine() {
@@ -227,7 +227,8 @@ public final class Results {
         JsonObject json = new JsonObject();
         json.add(
                 "works",
-                GSON.toJsonTree(plan.workloads().stream().map(Workload::label).toList()));
+                GSON.toJsonTree(
+                        plan.workloads().stream().map(BenchmarkWorkload::label).toList()));
         json.add("outstanding", GSON.toJsonTree(plan.outstanding()));
         json.add("arrivalsPerSecond", GSON.toJsonTree(plan.arrivals()));
         json.addProperty("warmupMs", plan.warmup().toMillis());
@@ -251,7 +252,7 @@ public final class Results {
     }
 
     private JsonObject cellJson(List<Sample> rounds) {
-        Summary summary = Summary.of(rounds);
+        CellSummary summary = CellSummary.of(rounds);
         JsonObject json = cellKeyJson(summary.system(), summary.cell());
         JsonObject median = new JsonObject();
         addMetrics(

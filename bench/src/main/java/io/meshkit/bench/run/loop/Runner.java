@@ -1,12 +1,12 @@
 package io.meshkit.bench.run.loop;
 
+import io.meshkit.bench.run.quorum.BenchProgress;
 import io.meshkit.bench.run.quorum.CompilerMeter;
-import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.systems.AsyncOperation;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.LeaseDriver;
 import io.meshkit.bench.systems.Stamps;
-import io.meshkit.bench.systems.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,12 +29,12 @@ public final class Runner {
     private static final int DELETES_IN_FLIGHT = 64;
 
     private final BenchmarkPlan plan;
-    private final List<Target> targets;
-    private final Progress progress;
+    private final List<BenchmarkTarget> targets;
+    private final BenchProgress progress;
     /** Generates unique numbers for the values, so that every put changes its key's value. */
     private final Stamps stamps = new Stamps();
 
-    public Runner(BenchmarkPlan plan, List<Target> targets, Progress progress) {
+    public Runner(BenchmarkPlan plan, List<BenchmarkTarget> targets, BenchProgress progress) {
         this.plan = plan;
         this.targets = List.copyOf(targets);
         this.progress = progress;
@@ -42,7 +42,7 @@ public final class Runner {
 
     /** Writes the keys to each system. */
     public void loadKeys() throws InterruptedException {
-        for (Target target : targets) {
+        for (BenchmarkTarget target : targets) {
             if (target.writesKeys()) {
                 progress.print("%s: writing %,d keys", target.name(), plan.keys());
                 KeyLoader.writeKeys(target.driver(), 0, plan.keys(), stamps, progress.counter(plan.keys()));
@@ -66,7 +66,7 @@ public final class Runner {
             boolean isMeasuredRound = overallRound > plan.warmupRounds();
             int round = isMeasuredRound ? overallRound - plan.warmupRounds() : overallRound;
             for (BenchmarkPlan.Cell cell : cells) {
-                for (Target target : targets) {
+                for (BenchmarkTarget target : targets) {
                     measurementNumber++;
                     Sample sample = measure(target, cell, round);
                     if (sample == null) {
@@ -99,10 +99,10 @@ public final class Runner {
 
     /** Every system has its cold round first. Then each is warmed up alone, so that no other system gives it idle time. */
     private void warmUpUntilSettled(Results results, Path file) throws IOException, InterruptedException {
-        for (Target target : targets) {
+        for (BenchmarkTarget target : targets) {
             runWarmupRound(target, results, file);
         }
-        for (Target target : targets) {
+        for (BenchmarkTarget target : targets) {
             WarmUp warmUp;
             do {
                 warmUp = runWarmupRound(target, results, file);
@@ -111,7 +111,8 @@ public final class Runner {
         }
     }
 
-    private WarmUp runWarmupRound(Target target, Results results, Path file) throws IOException, InterruptedException {
+    private WarmUp runWarmupRound(BenchmarkTarget target, Results results, Path file)
+            throws IOException, InterruptedException {
         WarmUp warmUp = results.warmUps().computeIfAbsent(target.name(), name -> new WarmUp());
         long startNanos = System.nanoTime();
         CompilerMeter compilers = new CompilerMeter(target.nodes());
@@ -133,7 +134,7 @@ public final class Runner {
 
     /** Deletes the keys, ignoring any that are already missing. */
     public void deleteKeys() throws InterruptedException {
-        for (Target target : targets) {
+        for (BenchmarkTarget target : targets) {
             if (target.writesKeys()) {
                 progress.print("%s: deleting %,d keys", target.name(), plan.keys());
                 BulkOperations.forEach(
@@ -147,16 +148,16 @@ public final class Runner {
     }
 
     /** Warms up and measures one cell. Returns null if the system does not support the workload. */
-    public @Nullable Sample measure(Target target, BenchmarkPlan.Cell cell, int round)
+    public @Nullable Sample measure(BenchmarkTarget target, BenchmarkPlan.Cell cell, int round)
             throws IOException, InterruptedException {
         Route route = route(target);
-        if (cell.workload() == Workload.WATCH) {
+        if (cell.workload() == BenchmarkWorkload.WATCH) {
             try (WatchLoop loop = new WatchLoop(route.client(), stamps)) {
                 loop.start(plan.watchers(), route.watchedWriter(), cell);
                 return measure(target, route, cell, round, loop);
             }
         }
-        if (cell.workload() == Workload.KEEP_ALIVE) {
+        if (cell.workload() == BenchmarkWorkload.KEEP_ALIVE) {
             if (!(route.client() instanceof LeaseDriver leaseDriver)) {
                 return null;
             }
@@ -178,8 +179,8 @@ public final class Runner {
     private record Route(
             Driver client, Driver watchedWriter, @Nullable String leader) {}
 
-    private static Route route(Target target) throws IOException, InterruptedException {
-        Target.Pinning pinning = target.pinning();
+    private static Route route(BenchmarkTarget target) throws IOException, InterruptedException {
+        BenchmarkTarget.Pinning pinning = target.pinning();
         if (pinning == null) {
             return new Route(target.driver(), target.driver(), null);
         }
@@ -198,12 +199,13 @@ public final class Runner {
         return loop;
     }
 
-    private Sample measure(Target target, Route route, BenchmarkPlan.Cell cell, int round, MeasurementWindow.Loop loop)
+    private Sample measure(
+            BenchmarkTarget target, Route route, BenchmarkPlan.Cell cell, int round, MeasurementWindow.Loop loop)
             throws IOException, InterruptedException {
         Thread.sleep(plan.warmup().toMillis());
         String leader = Objects.requireNonNullElseGet(route.leader(), target.driver()::leader);
         MeasurementWindow window = MeasurementWindow.measure(loop, target.nodes(), plan.duration());
-        Target.Pinning pinning = target.pinning();
+        BenchmarkTarget.Pinning pinning = target.pinning();
         boolean leaderChanged = pinning != null && !pinning.findLeader().equals(leader);
         return new Sample(
                 target.name(),

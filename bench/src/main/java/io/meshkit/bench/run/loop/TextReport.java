@@ -33,7 +33,7 @@ public final class TextReport {
                         timesMs.stream()
                                 .map(ms -> String.format(Locale.ROOT, "%,.0f", ms))
                                 .toList())));
-        List<Summary> counted = results.summaries().stream()
+        List<CellSummary> counted = results.summaries().stream()
                 .filter(summary -> operations(results, summary) > 0
                         && !kernelCounts(results, summary).equals(KernelCounts.NONE))
                 .toList();
@@ -84,33 +84,33 @@ public final class TextReport {
     }
 
     /** Returns the first columns of a table with a row for each system, workload and number of outstanding calls. */
-    private static ResultTable<Summary> cellColumns() {
-        return new ResultTable<Summary>()
-                .text("system", Summary::system)
+    private static ResultTable<CellSummary> cellColumns() {
+        return new ResultTable<CellSummary>()
+                .text("system", CellSummary::system)
                 .text("work", summary -> summary.cell().workload().label())
                 .text("outstanding", summary -> summary.cell().load());
     }
 
-    private static ResultTable<Summary> summaryTable(Results results) {
-        ResultTable<Summary> table = cellColumns()
-                .count("ops/s", Summary::perSecond)
-                .number("p50 ms", "%.2f", Summary::p50Ms)
-                .number("p95 ms", "%.2f", Summary::p95Ms)
-                .number("p99 ms", "%.2f", Summary::p99Ms)
-                .number("p99.9 ms", "%.2f", Summary::p999Ms);
+    private static ResultTable<CellSummary> summaryTable(Results results) {
+        ResultTable<CellSummary> table = cellColumns()
+                .count("ops/s", CellSummary::perSecond)
+                .number("p50 ms", "%.2f", CellSummary::p50Ms)
+                .number("p95 ms", "%.2f", CellSummary::p95Ms)
+                .number("p99 ms", "%.2f", CellSummary::p99Ms)
+                .number("p99.9 ms", "%.2f", CellSummary::p999Ms);
         if (results.hasRoundTripTime()) {
             table.number("p50 RTT", "%.2f", summary -> results.roundTrips(summary.p50Ms()))
                     .number("p99 RTT", "%.2f", summary -> results.roundTrips(summary.p99Ms()));
         }
-        return table.number("server µs/op", "%.1f", Summary::serverMicros)
-                .number("client µs/op", "%.1f", Summary::clientMicros)
-                .number("others", "%.2f", Summary::othersCores)
-                .count("retries", Summary::retries)
+        return table.number("server µs/op", "%.1f", CellSummary::serverMicros)
+                .number("client µs/op", "%.1f", CellSummary::clientMicros)
+                .number("others", "%.2f", CellSummary::othersCores)
+                .count("retries", CellSummary::retries)
                 .text("errors", summary -> OperationStats.formatErrors(summary.errors()));
     }
 
     /** Returns a table of the nodes' kernel counters per operation over all rounds. */
-    private static ResultTable<Summary> kernelCountsTable(Results results) {
+    private static ResultTable<CellSummary> kernelCountsTable(Results results) {
         return cellColumns()
                 .number(
                         "read+write calls/op",
@@ -127,13 +127,13 @@ public final class TextReport {
                         row -> kernelCounts(results, row).packets() / operations(results, row));
     }
 
-    private static KernelCounts kernelCounts(Results results, Summary summary) {
+    private static KernelCounts kernelCounts(Results results, CellSummary summary) {
         return results.rounds(summary.system(), summary.cell()).stream()
                 .map(Sample::kernelCounts)
                 .reduce(KernelCounts.NONE, KernelCounts::plus);
     }
 
-    private static double operations(Results results, Summary summary) {
+    private static double operations(Results results, CellSummary summary) {
         return results.rounds(summary.system(), summary.cell()).stream()
                 .mapToDouble(round -> round.stats().operations())
                 .sum();

@@ -2,7 +2,7 @@ package io.meshkit.bench.run.loop;
 
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Stamps;
-import io.meshkit.process.Poller;
+import io.meshkit.process.ConditionPoller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,7 +110,7 @@ final class WatchLoop implements MeasurementWindow.Loop, AutoCloseable {
         var latencies = deliveryLatency.getIntervalHistogram();
         OperationStats putStats = Objects.requireNonNull(puts).endWindow(drainMs);
         Map<String, Long> errors = new TreeMap<>(putStats.errors());
-        Poller.await(deliveryTimeout.toMillis(), POLL_MS, () -> missingDeliveries() <= 0);
+        ConditionPoller.await(deliveryTimeout.toMillis(), POLL_MS, () -> missingDeliveries() <= 0);
         if (missingDeliveries() > 0) {
             errors.put(LOST, missingDeliveries());
         }

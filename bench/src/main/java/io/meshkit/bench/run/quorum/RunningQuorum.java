@@ -47,7 +47,7 @@ public record RunningQuorum(Path file, ClientContext context) {
      * Describes the machine, its fsync latency and the node processes whose resource use is measured. The processes are
      * included only if all nodes are local, since a partial total would mislead.
      */
-    public BenchmarkEnvironment environment(Progress progress) throws IOException {
+    public BenchmarkEnvironment environment(BenchProgress progress) throws IOException {
         LocalNodes nodes = localNodes(nodeNames());
         if (nodes.nodes().size() < nodeNames().size()) {
             progress.print("not all nodes run on this machine: their CPU time, memory and disk are not measured");

@@ -1,6 +1,6 @@
 package io.meshkit.bench.run.sidebyside;
 
-import io.meshkit.bench.run.loop.Target;
+import io.meshkit.bench.run.loop.BenchmarkTarget;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.SystemUnderTest;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The clients with which a system is measured at its leader or at a follower. Not thread-safe. */
-final class PinnedClients implements Target.Pinning {
+final class PinnedClients implements BenchmarkTarget.Pinning {
     private final SystemUnderTest system;
     private final Dataset dataset;
     private final String transport;

@@ -1,10 +1,10 @@
 package io.meshkit.bench.run.sidebyside;
 
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Stamps;
 import io.meshkit.bench.systems.SystemUnderTest;
-import io.meshkit.bench.systems.Workload;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +27,7 @@ final class RecoveryTimer {
     }
 
     /** Returns the recovery time in milliseconds, or NaN if it exceeds {@link #TIMEOUT_SECONDS} seconds. */
-    double measure(Workload workload, SystemUnderTest system) throws IOException, InterruptedException {
+    double measure(BenchmarkWorkload workload, SystemUnderTest system) throws IOException, InterruptedException {
         return switch (workload) {
             case FAILOVER -> timeFailover(system);
             case START -> timeRestart(system);

@@ -3,21 +3,21 @@ package io.meshkit.bench.run.sidebyside;
 import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.fleet.FleetRun;
 import io.meshkit.bench.run.loop.BenchmarkPlan;
+import io.meshkit.bench.run.loop.BenchmarkTarget;
 import io.meshkit.bench.run.loop.MeasuredConditions;
 import io.meshkit.bench.run.loop.Results;
 import io.meshkit.bench.run.loop.Runner;
-import io.meshkit.bench.run.loop.Target;
 import io.meshkit.bench.run.loop.TrickleWindow;
+import io.meshkit.bench.run.quorum.BenchProgress;
 import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.LocalNodes;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.run.quorum.ProcFiles;
-import io.meshkit.bench.run.quorum.Progress;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.SystemKind;
 import io.meshkit.bench.systems.SystemUnderTest;
-import io.meshkit.bench.systems.Workload;
 import io.meshkit.process.Conditions;
 import io.meshkit.process.RoundTripProbe;
 import io.meshkit.storage.DurableFiles;
@@ -56,7 +56,7 @@ public final class SideBySide {
     private final List<Via> routes;
     private final Path dataDirectory;
     private final int basePort;
-    private final Progress progress;
+    private final BenchProgress progress;
 
     /**
      * @param transports the transports of the registry's client, each of which is measured separately
@@ -73,7 +73,7 @@ public final class SideBySide {
             List<Via> routes,
             Path dataDirectory,
             int basePort,
-            Progress progress) {
+            BenchProgress progress) {
         this.plan = plan;
         this.trickle = trickle;
         this.fleetSize = fleetSize;
@@ -110,12 +110,12 @@ public final class SideBySide {
             if (plan.needsKeys()) {
                 measureThroughputAndRecovery(systems, results, file);
             }
-            if (plan.workloads().contains(Workload.TRICKLE) && !systems.isEmpty()) {
+            if (plan.workloads().contains(BenchmarkWorkload.TRICKLE) && !systems.isEmpty()) {
                 for (int rate : trickle.rates()) {
                     measureTrickle(systems, rate, results, file);
                 }
             }
-            if (plan.workloads().contains(Workload.FLEET)) {
+            if (plan.workloads().contains(BenchmarkWorkload.FLEET)) {
                 measureFleet(systems, results, file);
             }
             return results;
@@ -142,13 +142,13 @@ public final class SideBySide {
     private void measureThroughputAndRecovery(Map<SystemKind, SystemUnderTest> systems, Results results, Path file)
             throws IOException, InterruptedException {
         RecoveryTimer recoveryTimer = new RecoveryTimer(dataset);
-        List<Target> targets = new ArrayList<>();
+        List<BenchmarkTarget> targets = new ArrayList<>();
         try {
             for (Map.Entry<SystemKind, SystemUnderTest> system : systems.entrySet()) {
                 progress.print("%s: starting", system.getKey().label());
                 system.getValue().start();
                 recoveryTimer.awaitServing(system.getValue());
-                for (Target target : openTargets(system.getKey(), system.getValue(), transports, routes)) {
+                for (BenchmarkTarget target : openTargets(system.getKey(), system.getValue(), transports, routes)) {
                     targets.add(target);
                     results.setDescription(target.name(), system.getValue().description());
                 }
@@ -157,10 +157,10 @@ public final class SideBySide {
             runner.loadKeys();
             runner.run(results, file);
         } finally {
-            targets.forEach(Target::close);
+            targets.forEach(BenchmarkTarget::close);
         }
         for (int round = 1; round <= plan.rounds(); round++) {
-            for (Workload workload : plan.recoveryWorkloads()) {
+            for (BenchmarkWorkload workload : plan.recoveryWorkloads()) {
                 for (Map.Entry<SystemKind, SystemUnderTest> system : systems.entrySet()) {
                     double ms = recoveryTimer.measure(workload, system.getValue());
                     results.addRecoveryTime(system.getKey().label(), workload, ms);
@@ -174,7 +174,7 @@ public final class SideBySide {
 
     private void measureTrickle(Map<SystemKind, SystemUnderTest> systems, int rate, Results results, Path file)
             throws IOException, InterruptedException {
-        List<Target> targets = new ArrayList<>();
+        List<BenchmarkTarget> targets = new ArrayList<>();
         try {
             // Start the registry last, so that it cannot warm up while the others start. It is the first SystemKind, so
             // the sorted map is reversed.
@@ -198,7 +198,7 @@ public final class SideBySide {
                 Files.writeString(file, results.toJson());
             }
         } finally {
-            targets.forEach(Target::close);
+            targets.forEach(BenchmarkTarget::close);
         }
     }
 
@@ -271,21 +271,21 @@ public final class SideBySide {
     }
 
     /** Opens the targets to measure: one for each route, and for the registry also for each transport. */
-    private List<Target> openTargets(
+    private List<BenchmarkTarget> openTargets(
             SystemKind kind, SystemUnderTest system, List<String> clientTransports, List<Via> clientRoutes)
             throws IOException {
         LocalNodes nodes = nodesOf(kind, system);
-        List<Target> targets = new ArrayList<>();
+        List<BenchmarkTarget> targets = new ArrayList<>();
         for (String transport : kind.isRegistry() ? clientTransports : List.of(ONLY_TRANSPORT)) {
             String name = kind.isRegistry() ? kind.label() + "/" + transport : kind.label();
             for (Via via : clientRoutes) {
                 boolean writesKeys = targets.isEmpty();
                 Driver driver = system.openDriver(dataset, transport, defaultNodes(kind, system));
                 if (via == Via.DEFAULT) {
-                    targets.add(new Target(name, driver, nodes, writesKeys));
+                    targets.add(new BenchmarkTarget(name, driver, nodes, writesKeys));
                 } else {
                     PinnedClients pinning = new PinnedClients(system, dataset, transport, via, driver);
-                    targets.add(new Target(name + "@" + via.label(), driver, nodes, writesKeys, pinning));
+                    targets.add(new BenchmarkTarget(name + "@" + via.label(), driver, nodes, writesKeys, pinning));
                 }
             }
         }

@@ -1,13 +1,13 @@
 package io.meshkit.bench.run.sidebyside;
 
+import io.meshkit.bench.run.loop.BenchmarkTarget;
 import io.meshkit.bench.run.loop.OperationStats;
 import io.meshkit.bench.run.loop.SteadyLoop;
-import io.meshkit.bench.run.loop.Target;
 import io.meshkit.bench.run.loop.TrickleWindow;
 import io.meshkit.bench.run.quorum.CpuMeter;
 import io.meshkit.bench.systems.AsyncOperation;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Stamps;
-import io.meshkit.bench.systems.Workload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,14 +28,14 @@ import java.util.concurrent.Future;
  */
 public record Trickle(List<Integer> rates, int windows, Duration window) {
     /** Measures one window on all targets concurrently. Windows are numbered from 1. */
-    List<TrickleWindow> measure(List<Target> targets, int rate, int windowNumber) throws InterruptedException {
+    List<TrickleWindow> measure(List<BenchmarkTarget> targets, int rate, int windowNumber) throws InterruptedException {
         // Generates a unique value for each put.
         Stamps stamps = new Stamps();
         List<Callable<TrickleWindow>> loads = new ArrayList<>();
-        for (Target target : targets) {
+        for (BenchmarkTarget target : targets) {
             // Spreads the targets' start times evenly over the interval between two puts.
             Duration offset = Duration.ofSeconds(loads.size()).dividedBy((long) rate * targets.size());
-            AsyncOperation put = Objects.requireNonNull(target.driver().operationFor(Workload.PUT, stamps));
+            AsyncOperation put = Objects.requireNonNull(target.driver().operationFor(BenchmarkWorkload.PUT, stamps));
             loads.add(() -> {
                 Thread.sleep(offset);
                 CpuMeter meter = new CpuMeter(target.nodes());

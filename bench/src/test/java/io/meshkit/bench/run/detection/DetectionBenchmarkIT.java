@@ -2,7 +2,7 @@ package io.meshkit.bench.run.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.bench.run.quorum.Progress;
+import io.meshkit.bench.run.quorum.BenchProgress;
 import io.meshkit.bench.systems.SystemKind;
 import io.meshkit.process.FreePorts;
 import java.io.IOException;
@@ -28,10 +28,10 @@ class DetectionBenchmarkIT {
     @Test
     void run_onConsul_measuresEachFaultAndLeavesNoProcess() throws Exception {
         int port = FreePorts.reserveBlock(CONSUL_PORTS + 2, FIRST_PORT);
-        Progress progress = new Progress(new PrintWriter(new StringWriter()));
-        try (Discovery consul = new ConsulDiscovery(directory, port, Duration.ofSeconds(1))) {
+        BenchProgress progress = new BenchProgress(new PrintWriter(new StringWriter()));
+        try (DiscoverySystem consul = new ConsulDiscovery(directory, port, Duration.ofSeconds(1))) {
             List<DetectionResult> results = new DetectionBenchmark("consul", consul, Duration.ofMinutes(1), progress)
-                    .run(List.of(Fault.KILLED, Fault.FAILING), 1, directory, port + CONSUL_PORTS);
+                    .run(List.of(InstanceFault.KILLED, InstanceFault.FAILING), 1, directory, port + CONSUL_PORTS);
 
             assertThat(results).extracting(DetectionResult::fault).containsExactly("failing", "killed");
             assertThat(consul.callableIds()).doesNotContain("service-1");

@@ -2,7 +2,7 @@ package io.meshkit.bench.run.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.bench.systems.Instance;
+import io.meshkit.bench.systems.FleetInstance;
 import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,15 +31,15 @@ class FleetTest {
         final AtomicInteger closed = new AtomicInteger();
         volatile boolean answersKeepAlives = true;
 
-        List<Instance> instances(int count) {
-            return Stream.<Instance>generate(Client::new).limit(count).toList();
+        List<FleetInstance> instances(int count) {
+            return Stream.<FleetInstance>generate(Client::new).limit(count).toList();
         }
 
         int watches() {
             return watchers.values().stream().mapToInt(List::size).sum();
         }
 
-        final class Client implements Instance {
+        final class Client implements FleetInstance {
             @Override
             public Lease register(String service, String id) throws IOException {
                 if (refusals.getAndDecrement() > 0) {

@@ -10,7 +10,7 @@ import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.run.watch.WatchSample;
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class GrowthReportTest {
     private static final List<String> NODES = List.of("node-1", "node-2");
     private static final GrowthPlan PLAN = new GrowthPlan(
             List.of(1_000, 10_000, 100_000),
-            List.of(Workload.PUT, Workload.LIST),
+            List.of(BenchmarkWorkload.PUT, BenchmarkWorkload.LIST),
             64,
             Duration.ofSeconds(4),
             Duration.ofSeconds(8),
@@ -51,8 +51,8 @@ class GrowthReportTest {
 
     private void fill() {
         results.put(new SizeStep(1_000, 1_000, 0.5, CALM, List.of(), List.of(5L << 20, 6L << 20))
-                .withSample(sample(Workload.PUT, 2_000, 900, 500, Map.of()))
-                .withSample(sample(Workload.LIST, 80, 40_000, 510, Map.of())));
+                .withSample(sample(BenchmarkWorkload.PUT, 2_000, 900, 500, Map.of()))
+                .withSample(sample(BenchmarkWorkload.LIST, 80, 40_000, 510, Map.of())));
         results.put(new SizeStep(
                         10_000,
                         9_000,
@@ -60,10 +60,10 @@ class GrowthReportTest {
                         new IdleWait.Outcome(120, 0.9, false),
                         List.of(),
                         List.of(50L << 20, 60L << 20))
-                .withSample(sample(Workload.PUT, 1_900, 950, 600, Map.of("OVERLOADED", 3L)))
-                .withSample(sample(Workload.LIST, 75, 42_000, 620, Map.of())));
+                .withSample(sample(BenchmarkWorkload.PUT, 1_900, 950, 600, Map.of("OVERLOADED", 3L)))
+                .withSample(sample(BenchmarkWorkload.LIST, 75, 42_000, 620, Map.of())));
         results.put(new SizeStep(100_000, 90_000, 33, CALM, List.of(), List.of(500L << 20, 600L << 20))
-                .withSample(sample(Workload.PUT, 1_500, 1_200, 900, Map.of())));
+                .withSample(sample(BenchmarkWorkload.PUT, 1_500, 1_200, 900, Map.of())));
         results.add(watched(10, 4, 510));
         results.add(watched(100, 12.5, 520));
         results.add(new WatchStep(1_000, 100, CALM, null, "a watch has ended", 0));
@@ -104,7 +104,7 @@ class GrowthReportTest {
     void report_nodesElsewhere_saysThatTheirCostIsUnknown() {
         GrowthResults elsewhere = results(List.of());
         elsewhere.put(new SizeStep(10, 10, 1, new IdleWait.Outcome(0, Double.NaN, false), List.of(), List.of())
-                .withSample(sample(List.of(), Workload.PUT, 5, 0, 0, Map.of())));
+                .withSample(sample(List.of(), BenchmarkWorkload.PUT, 5, 0, 0, Map.of())));
         elsewhere.add(watched(10, 4, 0));
         assertThat(GrowthTable.format(elsewhere))
                 .contains("| 10 | put | 5 | 2.00 | 2.00 | – | 250 | 0.00 | 0 |")
@@ -118,7 +118,7 @@ class GrowthReportTest {
     void put_sameSize_takesThePlaceOfWhatWasKnown() {
         SizeStep step = new SizeStep(1_000, 1_000, 0.5, CALM, List.of(), List.of());
         results.put(step);
-        results.put(step.withSample(sample(Workload.PUT, 2_000, 900, 500, Map.of())));
+        results.put(step.withSample(sample(BenchmarkWorkload.PUT, 2_000, 900, 500, Map.of())));
         assertThat(results.sizes()).hasSize(1);
         assertThat(results.sizes().getFirst().samples()).hasSize(1);
     }
@@ -127,26 +127,26 @@ class GrowthReportTest {
     void holds_workThatOnlyFails_orWatcherThatIsWrong_isNo() {
         assertThat(results.passed()).isTrue();
         results.put(new SizeStep(1_000, 1_000, 0.5, CALM, List.of(), List.of())
-                .withSample(sample(Workload.PUT, 1, 900, 500, Map.of("NO_LEADER", 3L))));
+                .withSample(sample(BenchmarkWorkload.PUT, 1, 900, 500, Map.of("NO_LEADER", 3L))));
         results.add(watched(10, 4, 510));
         assertThat(results.passed()).isTrue();
         GrowthResults failing = results(NODES);
         failing.put(new SizeStep(1_000, 1_000, 0.5, CALM, List.of(), List.of())
-                .withSample(sample(Workload.PUT, 0, 900, 500, Map.of("NO_LEADER", 3L))));
+                .withSample(sample(BenchmarkWorkload.PUT, 0, 900, 500, Map.of("NO_LEADER", 3L))));
         assertThat(failing.passed()).isFalse();
         results.add(new WatchStep(100, 10, CALM, null, "a watch has ended", 0));
         assertThat(results.passed()).isFalse();
     }
 
     private static Sample sample(
-            Workload work, int operations, long nodesMicros, long rssMib, Map<String, Long> errors) {
+            BenchmarkWorkload work, int operations, long nodesMicros, long rssMib, Map<String, Long> errors) {
         return sample(NODES, work, operations, nodesMicros, rssMib, errors);
     }
 
     /** One second of calls of 2 ms, in which each call cost the nodes and the client so much. */
     private static Sample sample(
             List<String> nodes,
-            Workload work,
+            BenchmarkWorkload work,
             int operations,
             long nodesMicros,
             long rssMib,

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Status;
 import io.meshkit.api.RegistryException;
 import io.meshkit.bench.run.MapDriver;
+import io.meshkit.bench.run.quorum.BenchProgress;
 import io.meshkit.bench.run.quorum.LocalNodes;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.run.quorum.ProcFiles;
-import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.run.watch.WatchSample;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
-import io.meshkit.bench.systems.Workload;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -54,7 +54,7 @@ class ShardGrowthBenchmarkTest {
     private static GrowthPlan plan(List<Integer> sizes, List<Integer> watchers) {
         return new GrowthPlan(
                 sizes,
-                List.of(Workload.PUT, Workload.READ_LINEARIZABLE, Workload.LIST),
+                List.of(BenchmarkWorkload.PUT, BenchmarkWorkload.READ_LINEARIZABLE, BenchmarkWorkload.LIST),
                 2,
                 Duration.ZERO,
                 SHORT,
@@ -82,7 +82,7 @@ class ShardGrowthBenchmarkTest {
                 new LocalNodes(root, List.of(), ProcFiles.ofThisMachine()),
                 results,
                 new GrowthFiles(root),
-                new Progress(new PrintWriter(said)));
+                new BenchProgress(new PrintWriter(said)));
     }
 
     private static GrowthResults results(GrowthPlan plan) {
@@ -104,7 +104,7 @@ class ShardGrowthBenchmarkTest {
         assertThat(results.sizes())
                 .allSatisfy(step -> assertThat(step.samples())
                         .extracting(sample -> sample.cell().workload())
-                        .containsExactly(Workload.PUT, Workload.READ_LINEARIZABLE));
+                        .containsExactly(BenchmarkWorkload.PUT, BenchmarkWorkload.READ_LINEARIZABLE));
         assertThat(results.passed()).isTrue();
         assertThat(root.resolve("growth.json")).hasContent(results.toJson());
         assertThat(root.resolve("growth.md")).hasContent(GrowthTable.format(results));

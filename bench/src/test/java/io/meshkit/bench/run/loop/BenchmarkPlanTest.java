@@ -3,9 +3,9 @@ package io.meshkit.bench.run.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Labeled;
-import io.meshkit.bench.systems.Workload;
 import io.meshkit.v1.Shard;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,7 @@ class BenchmarkPlanTest {
     @Test
     void cells_areEachWorkAtEachLoad() {
         BenchmarkPlan plan = new BenchmarkPlan(
-                List.of(Workload.PUT, Workload.LIST),
+                List.of(BenchmarkWorkload.PUT, BenchmarkWorkload.LIST),
                 List.of(1, 64),
                 /* arrivals= */ List.of(),
                 Duration.ZERO,
@@ -28,18 +28,18 @@ class BenchmarkPlanTest {
                 100);
         assertThat(plan.cells())
                 .containsExactly(
-                        new BenchmarkPlan.Cell(Workload.PUT, 1),
-                        new BenchmarkPlan.Cell(Workload.PUT, 64),
-                        new BenchmarkPlan.Cell(Workload.LIST, 1),
-                        new BenchmarkPlan.Cell(Workload.LIST, 64));
+                        new BenchmarkPlan.Cell(BenchmarkWorkload.PUT, 1),
+                        new BenchmarkPlan.Cell(BenchmarkWorkload.PUT, 64),
+                        new BenchmarkPlan.Cell(BenchmarkWorkload.LIST, 1),
+                        new BenchmarkPlan.Cell(BenchmarkWorkload.LIST, 64));
     }
 
     @Test
     void work_everyLabelNamesItsWork() {
-        for (Workload work : Workload.values()) {
-            assertThat(Labeled.parse(Workload.values(), work.label())).isEqualTo(work);
+        for (BenchmarkWorkload work : BenchmarkWorkload.values()) {
+            assertThat(Labeled.parse(BenchmarkWorkload.values(), work.label())).isEqualTo(work);
         }
-        assertThatThrownBy(() -> Labeled.parse(Workload.values(), "puts"))
+        assertThatThrownBy(() -> Labeled.parse(BenchmarkWorkload.values(), "puts"))
                 .hasMessageContaining("'puts' is not one of put, read-linearizable");
     }
 

@@ -6,7 +6,7 @@ import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.process.Conditions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,10 +17,10 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class HtmlReportTest {
-    private static final BenchmarkPlan.Cell PUT_64 = new BenchmarkPlan.Cell(Workload.PUT, 64);
+    private static final BenchmarkPlan.Cell PUT_64 = new BenchmarkPlan.Cell(BenchmarkWorkload.PUT, 64);
     private final Results results = new Results(
             new BenchmarkPlan(
-                    List.of(Workload.PUT, Workload.FAILOVER),
+                    List.of(BenchmarkWorkload.PUT, BenchmarkWorkload.FAILOVER),
                     List.of(64),
                     /* arrivals= */ List.of(),
                     Duration.ofSeconds(3),
@@ -86,7 +86,7 @@ class HtmlReportTest {
 
     @Test
     void of_timeThatDidNotHappen_isADash() {
-        results.addRecoveryTime("etcd", Workload.FAILOVER, Double.NaN);
+        results.addRecoveryTime("etcd", BenchmarkWorkload.FAILOVER, Double.NaN);
         assertThat(HtmlReport.render(results)).contains("<td>etcd</td><td>failover</td><td>–</td><td>[–]</td>");
     }
 

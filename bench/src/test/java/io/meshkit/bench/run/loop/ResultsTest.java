@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import io.meshkit.bench.run.quorum.FsyncLatency;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,10 +17,10 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class ResultsTest {
-    private static final BenchmarkPlan.Cell PUT_64 = new BenchmarkPlan.Cell(Workload.PUT, 64);
-    private static final BenchmarkPlan.Cell LIST_1 = new BenchmarkPlan.Cell(Workload.LIST, 1);
+    private static final BenchmarkPlan.Cell PUT_64 = new BenchmarkPlan.Cell(BenchmarkWorkload.PUT, 64);
+    private static final BenchmarkPlan.Cell LIST_1 = new BenchmarkPlan.Cell(BenchmarkWorkload.LIST, 1);
     private static final BenchmarkPlan PLAN = new BenchmarkPlan(
-            List.of(Workload.PUT, Workload.LIST),
+            List.of(BenchmarkWorkload.PUT, BenchmarkWorkload.LIST),
             List.of(64),
             /* arrivals= */ List.of(),
             Duration.ofSeconds(3),

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.meshkit.bench.run.MapDriver;
+import io.meshkit.bench.run.quorum.BenchProgress;
 import io.meshkit.bench.run.quorum.LocalNodes;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.run.quorum.ProcFiles;
-import io.meshkit.bench.run.quorum.Progress;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Driver;
-import io.meshkit.bench.systems.Workload;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -32,7 +32,7 @@ class RunnerTest {
     Path root;
 
     private final BenchmarkPlan plan = new BenchmarkPlan(
-            List.of(Workload.PUT),
+            List.of(BenchmarkWorkload.PUT),
             List.of(1),
             /* arrivals= */ List.of(),
             Duration.ZERO,
@@ -49,7 +49,7 @@ class RunnerTest {
         MapDriver nodeA = new MapDriver();
         MapDriver nodeB = new MapDriver();
         Iterator<String> leaders = List.of("a", "b", "b", "b").iterator();
-        Target.Pinning pinning = new Target.Pinning() {
+        BenchmarkTarget.Pinning pinning = new BenchmarkTarget.Pinning() {
             @Override
             public String findLeader() {
                 return leaders.next();
@@ -68,13 +68,13 @@ class RunnerTest {
             @Override
             public void close() {}
         };
-        Target target = new Target(
+        BenchmarkTarget target = new BenchmarkTarget(
                 "map",
                 nodeA,
                 new LocalNodes(root, List.of(), ProcFiles.ofThisMachine()),
                 /* writesKeys= */ false,
                 pinning);
-        Runner runner = new Runner(plan, List.of(target), new Progress(new PrintWriter(new StringWriter())));
+        Runner runner = new Runner(plan, List.of(target), new BenchProgress(new PrintWriter(new StringWriter())));
         BenchmarkPlan.Cell puts = plan.cells().getFirst();
 
         Sample duringElection = Objects.requireNonNull(runner.measure(target, puts, 1));
@@ -90,7 +90,7 @@ class RunnerTest {
     @Test
     void run_untilWarm_stopsAtTheTimeLimit_andKeepsTheColdRound() throws Exception {
         BenchmarkPlan untilWarm = new BenchmarkPlan(
-                List.of(Workload.PUT),
+                List.of(BenchmarkWorkload.PUT),
                 List.of(1),
                 List.of(),
                 Duration.ZERO,
@@ -102,10 +102,10 @@ class RunnerTest {
                 100,
                 1);
         Results results = new Results(untilWarm, Machine.current("", List.of()), null, Instant.EPOCH);
-        Target target =
-                new Target("map", new MapDriver(), new LocalNodes(root, List.of(), ProcFiles.ofThisMachine()), true);
+        BenchmarkTarget target = new BenchmarkTarget(
+                "map", new MapDriver(), new LocalNodes(root, List.of(), ProcFiles.ofThisMachine()), true);
 
-        new Runner(untilWarm, List.of(target), new Progress(new PrintWriter(new StringWriter())))
+        new Runner(untilWarm, List.of(target), new BenchProgress(new PrintWriter(new StringWriter())))
                 .run(results, root.resolve("bench.json"));
 
         assertThat(ColdAndWarm.rows(results)).hasSize(1);
@@ -118,9 +118,9 @@ class RunnerTest {
         StringWriter said = new StringWriter();
         Runner runner = new Runner(
                 plan,
-                List.of(new Target(
+                List.of(new BenchmarkTarget(
                         "map", new MapDriver(), new LocalNodes(root, List.of(), ProcFiles.ofThisMachine()), true)),
-                new Progress(new PrintWriter(said)));
+                new BenchProgress(new PrintWriter(said)));
         runner.loadKeys();
         Path file = root.resolve("bench.json");
         runner.run(results, file);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
-import io.meshkit.bench.systems.Workload;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class WarmUpTest {
-    private static final BenchmarkPlan.Cell PUT = new BenchmarkPlan.Cell(Workload.PUT, 1);
-    private static final BenchmarkPlan.Cell LIST = new BenchmarkPlan.Cell(Workload.LIST, 1);
+    private static final BenchmarkPlan.Cell PUT = new BenchmarkPlan.Cell(BenchmarkWorkload.PUT, 1);
+    private static final BenchmarkPlan.Cell LIST = new BenchmarkPlan.Cell(BenchmarkWorkload.LIST, 1);
     private static final Duration ROUND = Duration.ofSeconds(10);
 
     private final WarmUp warmUp = new WarmUp();
@@ -46,7 +46,7 @@ class WarmUpTest {
     @Test
     void reports_haveColdAndWarmFigures_andSayWhatHasNotSettled() {
         BenchmarkPlan plan = new BenchmarkPlan(
-                List.of(Workload.PUT), List.of(1), List.of(), Duration.ZERO, ROUND, 0, ROUND, 1, 1, 1, 1);
+                List.of(BenchmarkWorkload.PUT), List.of(1), List.of(), Duration.ZERO, ROUND, 0, ROUND, 1, 1, 1, 1);
         Results results = new Results(plan, Machine.current("", List.of()), null, Instant.EPOCH);
         results.setDescription("meshkit", "");
         results.setDescription("etcd", "");

@@ -3,8 +3,8 @@ package io.meshkit.bench.run.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.bench.run.MapDriver;
+import io.meshkit.bench.systems.BenchmarkWorkload;
 import io.meshkit.bench.systems.Stamps;
-import io.meshkit.bench.systems.Workload;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -18,7 +18,7 @@ class WatchLoopTest {
     @Test
     void endWindow_countsEveryDeliveryOfEveryWatch() throws InterruptedException {
         try (WatchLoop loop = new WatchLoop(driver, new Stamps())) {
-            loop.start(3, driver, new BenchmarkPlan.Cell(Workload.WATCH, 1));
+            loop.start(3, driver, new BenchmarkPlan.Cell(BenchmarkWorkload.WATCH, 1));
             loop.beginWindow();
             awaitPuts();
             OperationStats tally = loop.endWindow(DRAIN_MS);
@@ -33,7 +33,7 @@ class WatchLoopTest {
         driver.silentKey = 0;
         // This driver delivers before it acknowledges, so there is nothing to wait for.
         try (WatchLoop loop = new WatchLoop(driver, new Stamps(), Duration.ZERO)) {
-            loop.start(2, driver, new BenchmarkPlan.Cell(Workload.WATCH, 1));
+            loop.start(2, driver, new BenchmarkPlan.Cell(BenchmarkWorkload.WATCH, 1));
             loop.beginWindow();
             awaitPuts();
             assertThat(loop.endWindow(DRAIN_MS).errors()).containsKey(WatchLoop.LOST);

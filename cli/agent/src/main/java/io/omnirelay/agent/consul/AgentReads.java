@@ -2,11 +2,11 @@ package io.omnirelay.agent.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Node;
-import io.omnirelay.agent.consul.http.Reply;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
+import io.omnirelay.agent.consul.http.ConsulResponse;
+import io.omnirelay.agent.consul.http.ConsulRoute;
 import io.omnirelay.agent.consul.http.Request;
-import io.omnirelay.agent.consul.http.Route;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,7 +18,7 @@ final class AgentReads {
 
     /** From the best to the worst. */
     private static final List<String> STATUSES =
-            List.of(Instance.PASSING, Instance.WARNING, Instance.CRITICAL, MAINTENANCE);
+            List.of(CatalogInstance.PASSING, CatalogInstance.WARNING, CatalogInstance.CRITICAL, MAINTENANCE);
 
     private final ConsulSettings settings;
     private final Registrations registrations;
@@ -30,9 +30,9 @@ final class AgentReads {
         this.oldConsul = oldConsul;
     }
 
-    List<Route> routes() {
+    List<ConsulRoute> routes() {
         return List.of(
-                read("self", (request, _) -> Reply.json(request, self())),
+                read("self", (request, _) -> ConsulResponse.json(request, self())),
                 read("services", (request, _) -> filtered(request, FilterSchema.SERVICE, services())),
                 read("service/", this::service),
                 read("checks", (request, _) -> filtered(request, FilterSchema.CHECK, checks())),
@@ -40,14 +40,14 @@ final class AgentReads {
                 read("health/service/name/", this::health, "format"));
     }
 
-    private static Route read(String path, Route.Handler handler, String... parameters) {
-        return new Route("GET", "/v1/agent/" + path, List.of(parameters), handler);
+    private static ConsulRoute read(String path, ConsulRoute.Handler handler, String... parameters) {
+        return new ConsulRoute("GET", "/v1/agent/" + path, List.of(parameters), handler);
     }
 
-    private static Reply filtered(Request request, FilterSchema schema, JsonObject byId) {
+    private static ConsulResponse filtered(Request request, FilterSchema schema, JsonObject byId) {
         Predicate<JsonObject> filter = schema.filter(request);
         byId.entrySet().removeIf(entry -> !filter.test(entry.getValue().getAsJsonObject()));
-        return Reply.object(request, byId);
+        return ConsulResponse.object(request, byId);
     }
 
     private JsonObject self() {
@@ -66,20 +66,20 @@ final class AgentReads {
 
     private JsonObject services() throws InterruptedException {
         JsonObject services = oldConsul == null ? new JsonObject() : oldConsul.object("/v1/agent/services");
-        for (Instance instance : registrations.instances()) {
+        for (CatalogInstance instance : registrations.instances()) {
             services.add(instance.service().id(), ConsulJson.service(instance.service()));
         }
         return services;
     }
 
-    private Reply service(Request request, String id) throws InterruptedException {
+    private ConsulResponse service(Request request, String id) throws InterruptedException {
         JsonElement service = services().get(id);
-        return service == null ? AgentRoutes.unknown("service", id) : Reply.json(request, service);
+        return service == null ? AgentRoutes.unknown("service", id) : ConsulResponse.json(request, service);
     }
 
     private JsonObject checks() throws InterruptedException {
         JsonObject checks = oldConsul == null ? new JsonObject() : oldConsul.object("/v1/agent/checks");
-        for (Instance instance : registrations.ownResults()) {
+        for (CatalogInstance instance : registrations.ownResults()) {
             instance.checks()
                     .forEach(check -> checks.add(check.id(), ConsulJson.indexed(ConsulJson.check(instance, check), 0)));
         }
@@ -87,9 +87,9 @@ final class AgentReads {
     }
 
     /** Load balancers call this as a health check, so the HTTP status reflects the worst instance. */
-    private Reply health(Request request, String name) {
+    private ConsulResponse health(Request request, String name) {
         boolean isById = request.path().startsWith("/v1/agent/health/service/id/");
-        List<Instance> instances = registrations.instances().stream()
+        List<CatalogInstance> instances = registrations.instances().stream()
                 .filter(each -> name.equals(
                         isById ? each.service().id() : each.service().name()))
                 .toList();
@@ -101,24 +101,24 @@ final class AgentReads {
                 .max(Comparator.comparingInt(STATUSES::indexOf))
                 .orElseThrow();
         int code = switch (worst) {
-            case Instance.PASSING -> 200;
-            case Instance.WARNING -> 429;
+            case CatalogInstance.PASSING -> 200;
+            case CatalogInstance.WARNING -> 429;
             default -> 503;
         };
         if (request.value("format").equals("text") || request.header("accept").startsWith("text/plain")) {
-            return Reply.text(code, worst);
+            return ConsulResponse.text(code, worst);
         }
-        Reply reply = isById
-                ? Reply.json(request, summary(instances.getFirst()))
-                : Reply.array(request, instances.stream().map(AgentReads::summary));
+        ConsulResponse reply = isById
+                ? ConsulResponse.json(request, summary(instances.getFirst()))
+                : ConsulResponse.array(request, instances.stream().map(AgentReads::summary));
         return reply.withStatus(code);
     }
 
-    private static String status(Instance instance) {
+    private static String status(CatalogInstance instance) {
         return instance.checks().stream().anyMatch(Check::isMaintenance) ? MAINTENANCE : instance.status();
     }
 
-    private static JsonObject summary(Instance instance) {
+    private static JsonObject summary(CatalogInstance instance) {
         return ConsulJson.object(
                 "AggregatedStatus",
                 status(instance),

@@ -3,11 +3,11 @@ package io.omnirelay.agent.consul;
 import com.google.gson.JsonElement;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.Peer;
-import io.omnirelay.agent.consul.Instance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
 import io.omnirelay.agent.consul.http.ApiException;
-import io.omnirelay.agent.consul.http.Reply;
+import io.omnirelay.agent.consul.http.ConsulResponse;
+import io.omnirelay.agent.consul.http.ConsulRoute;
 import io.omnirelay.agent.consul.http.Request;
-import io.omnirelay.agent.consul.http.Route;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ final class AgentRoutes {
         this.log = log;
     }
 
-    List<Route> routes() {
+    List<ConsulRoute> routes() {
         return List.of(
                 write("service/register", this::register, "replace-existing-checks"),
                 write("service/deregister/", this::deregister),
@@ -62,23 +62,23 @@ final class AgentRoutes {
                 write("check/register", this::registerCheck),
                 write(
                         "check/deregister/",
-                        (request, id) -> finish(request, () -> registrations.removeCheck(id), Reply.OK)),
-                reportRoute("check/pass/", Instance.PASSING),
-                reportRoute("check/warn/", Instance.WARNING),
-                reportRoute("check/fail/", Instance.CRITICAL),
+                        (request, id) -> finish(request, () -> registrations.removeCheck(id), ConsulResponse.OK)),
+                reportRoute("check/pass/", CatalogInstance.PASSING),
+                reportRoute("check/warn/", CatalogInstance.WARNING),
+                reportRoute("check/fail/", CatalogInstance.CRITICAL),
                 write("check/update/", this::update),
                 write("maintenance", (request, _) -> maintenance(request, Registration.HOST_ID), "enable", "reason"));
     }
 
-    private static Route write(String path, Route.Handler handler, String... parameters) {
-        return new Route("PUT", "/v1/agent/" + path, List.of(parameters), handler);
+    private static ConsulRoute write(String path, ConsulRoute.Handler handler, String... parameters) {
+        return new ConsulRoute("PUT", "/v1/agent/" + path, List.of(parameters), handler);
     }
 
-    private Route reportRoute(String path, String status) {
+    private ConsulRoute reportRoute(String path, String status) {
         return write(path, (request, id) -> report(request, id, status, request.value("note")));
     }
 
-    private Reply register(Request request, String unusedName) throws InterruptedException {
+    private ConsulResponse register(Request request, String unusedName) throws InterruptedException {
         Fields fields = new Fields(Fields.parse(request.body()));
         String id = fields.text("ID", fields.text("Name"));
         boolean replacesChecks = request.flag("replace-existing-checks");
@@ -90,7 +90,7 @@ final class AgentRoutes {
             definition = ServiceDefinition.parse(Fields.parse(request.body()));
             verify(definition, replacesChecks);
         } catch (ApiException e) {
-            Reply reply = refuse(request, "the instance " + id + " of the service " + fields.text("Name"), e);
+            ConsulResponse reply = refuse(request, "the instance " + id + " of the service " + fields.text("Name"), e);
             if (reply.status() == 200) {
                 // Only Consul has the new definition, and our old one must not outlast it.
                 var unused = registrations.deregister(id);
@@ -107,27 +107,27 @@ final class AgentRoutes {
         if (isConnected && !combined.service().id().equals(Registration.HOST_ID)) {
             List<Check> checks =
                     combined.checks().stream().map(CheckDefinition::initial).toList();
-            Instance instance = new Instance(settings.node(), combined.service(), checks);
+            CatalogInstance instance = new CatalogInstance(settings.node(), combined.service(), checks);
             PeerPublisher.verify(client, PeerRecords.toPeer(instance, combined.transport()));
         }
     }
 
     /** During a migration, Consul may still take the registration, so that the application keeps getting calls. */
-    private Reply refuse(Request request, String subject, ApiException cause) throws InterruptedException {
+    private ConsulResponse refuse(Request request, String subject, ApiException cause) throws InterruptedException {
         String reason = "Cannot register " + subject + ". " + cause.getMessage();
         if (oldConsul == null) {
-            return Reply.text(cause.reply().status(), reason);
+            return ConsulResponse.text(cause.reply().status(), reason);
         }
         log.accept("forwarding a registration to Consul only, so the registry will not list it: " + reason);
         return oldConsul.passOn(request, reason);
     }
 
-    private Reply register(Request request, ServiceDefinition definition, boolean replacesChecks)
+    private ConsulResponse register(Request request, ServiceDefinition definition, boolean replacesChecks)
             throws InterruptedException {
         // Consul goes first, so that hosts that have not moved can see every instance that this agent accepts.
-        Reply reply = forward(request, Reply.OK);
+        ConsulResponse reply = forward(request, ConsulResponse.OK);
         if (reply.status() != 200) {
-            return Reply.text(
+            return ConsulResponse.text(
                     reply.status(), "Cannot register " + definition.service().id() + " in Consul. " + reply.body());
         }
         awaitVisible(registrations.register(
@@ -135,7 +135,7 @@ final class AgentRoutes {
         return reply;
     }
 
-    private Reply registerCheck(Request request, String unusedName) throws InterruptedException {
+    private ConsulResponse registerCheck(Request request, String unusedName) throws InterruptedException {
         JsonElement json = Fields.parse(request.body());
         Fields fields = new Fields(json);
         String serviceId = fields.text("ServiceID", Registration.HOST_ID);
@@ -154,7 +154,7 @@ final class AgentRoutes {
             definition = new ServiceDefinition(owner.get().service(), List.of(check));
             verify(definition, replacesChecks);
         } catch (ApiException e) {
-            Reply reply = refuse(request, "the check " + name + " of " + serviceId, e);
+            ConsulResponse reply = refuse(request, "the check " + name + " of " + serviceId, e);
             if (reply.status() == 200) {
                 var unused = registrations.removeCheck(fields.text("ID", name));
             }
@@ -163,11 +163,11 @@ final class AgentRoutes {
         return register(request, definition, replacesChecks);
     }
 
-    private Reply deregister(Request request, String id) throws InterruptedException {
-        return finish(request, () -> registrations.deregister(id), Reply.OK);
+    private ConsulResponse deregister(Request request, String id) throws InterruptedException {
+        return finish(request, () -> registrations.deregister(id), ConsulResponse.OK);
     }
 
-    private Reply maintenance(Request request, String id) throws InterruptedException {
+    private ConsulResponse maintenance(Request request, String id) throws InterruptedException {
         String reason = request.value("reason").isEmpty() ? "No reason was given." : request.value("reason");
         if (request.value("enable").isEmpty()) {
             throw ApiException.invalid("Pass enable=true or enable=false to turn maintenance mode on or off.");
@@ -181,25 +181,27 @@ final class AgentRoutes {
                 request, () -> registrations.setMaintenance(id, isEnabled ? reason : null), unknown("service", id));
     }
 
-    private Reply update(Request request, String id) throws InterruptedException {
+    private ConsulResponse update(Request request, String id) throws InterruptedException {
         Fields fields = new Fields(Fields.parse(request.body()));
         return report(request, id, CheckDefinition.requireStatus(fields.text("Status")), fields.text("Output"));
     }
 
-    private Reply report(Request request, String id, String status, String output) throws InterruptedException {
+    private ConsulResponse report(Request request, String id, String status, String output)
+            throws InterruptedException {
         return finish(request, () -> registrations.report(id, status, output), unknown("check", id));
     }
 
-    static Reply unknown(String kind, String id) {
+    static ConsulResponse unknown(String kind, String id) {
         // Clients look for the first words, and then register again.
-        return Reply.text(404, "Unknown " + kind + " ID \"" + id + "\". This agent has no such registration.");
+        return ConsulResponse.text(404, "Unknown " + kind + " ID \"" + id + "\". This agent has no such registration.");
     }
 
     /** Completes a write, whose publication is empty if this agent does not have the instance. */
-    private Reply finish(Request request, Supplier<Optional<CompletableFuture<Peer>>> change, Reply ifUnknown)
+    private ConsulResponse finish(
+            Request request, Supplier<Optional<CompletableFuture<Peer>>> change, ConsulResponse ifUnknown)
             throws InterruptedException {
         // Consul goes first, so that the mirror cannot undo the change.
-        Reply reply = forward(request, Reply.OK);
+        ConsulResponse reply = forward(request, ConsulResponse.OK);
         Optional<CompletableFuture<Peer>> publication = change.get();
         if (publication.isPresent()) {
             awaitVisible(publication.get());
@@ -213,7 +215,7 @@ final class AgentRoutes {
     }
 
     /** Returns the old Consul agent's response to the request, or the given one if there is no such agent. */
-    private Reply forward(Request request, Reply withoutConsul) {
+    private ConsulResponse forward(Request request, ConsulResponse withoutConsul) {
         if (oldConsul == null) {
             return withoutConsul;
         }

@@ -2,7 +2,7 @@ package io.omnirelay.agent.consul;
 
 import io.meshkit.api.internal.Quantities;
 import io.omnirelay.agent.consul.http.ApiException;
-import io.omnirelay.agent.consul.http.Reply;
+import io.omnirelay.agent.consul.http.ConsulResponse;
 import io.omnirelay.agent.consul.http.Request;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -32,7 +32,7 @@ final class BlockingQueries {
         }
     }
 
-    private final Catalog catalog;
+    private final ConsulCatalog catalog;
     private final Changes changes;
     private final Semaphore open = new Semaphore(OPEN_MAX);
 
@@ -41,12 +41,12 @@ final class BlockingQueries {
 
     private volatile boolean stopping;
 
-    BlockingQueries(Catalog catalog, Changes changes) {
+    BlockingQueries(ConsulCatalog catalog, Changes changes) {
         this.catalog = catalog;
         this.changes = changes;
     }
 
-    <T> Reply answer(Request request, Source<T> source, Function<Indexed<T>, Reply> render)
+    <T> ConsulResponse answer(Request request, Source<T> source, Function<Indexed<T>, ConsulResponse> render)
             throws InterruptedException {
         String index = request.value("index");
         if (!index.matches("\\d{0,20}")) {
@@ -69,7 +69,7 @@ final class BlockingQueries {
         }
         rendering.acquire();
         try {
-            Reply reply = render.apply(answer)
+            ConsulResponse reply = render.apply(answer)
                     .with("X-Consul-Index", stopping ? 1 : answer.index())
                     .with("X-Consul-KnownLeader", staleness.isZero())
                     .with("X-Consul-LastContact", staleness.toMillis());

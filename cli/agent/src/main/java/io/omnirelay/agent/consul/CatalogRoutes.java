@@ -2,12 +2,12 @@ package io.omnirelay.agent.consul;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Node;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
 import io.omnirelay.agent.consul.http.ApiException;
-import io.omnirelay.agent.consul.http.Reply;
+import io.omnirelay.agent.consul.http.ConsulResponse;
+import io.omnirelay.agent.consul.http.ConsulRoute;
 import io.omnirelay.agent.consul.http.Request;
-import io.omnirelay.agent.consul.http.Route;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -23,20 +23,21 @@ import java.util.stream.Stream;
 /** The endpoints under {@code /v1/catalog}, {@code /v1/health} and {@code /v1/status}, with which clients discover. */
 final class CatalogRoutes {
     /** The instances of one service. Its blocking queries are not woken by the changes of other services. */
-    private record OneService(Catalog catalog, String service) implements BlockingQueries.Source<List<Instance>> {
+    private record OneService(ConsulCatalog catalog, String service)
+            implements BlockingQueries.Source<List<CatalogInstance>> {
         @Override
-        public Indexed<List<Instance>> read() throws InterruptedException {
+        public Indexed<List<CatalogInstance>> read() throws InterruptedException {
             return catalog.instances(service);
         }
     }
 
-    private final Catalog catalog;
-    private final Hosts hosts;
+    private final ConsulCatalog catalog;
+    private final HostResolver hosts;
     private final BlockingQueries queries;
     private final ConsulSettings settings;
     private final String datacenter;
 
-    CatalogRoutes(Catalog catalog, Hosts hosts, BlockingQueries queries, ConsulSettings settings) {
+    CatalogRoutes(ConsulCatalog catalog, HostResolver hosts, BlockingQueries queries, ConsulSettings settings) {
         this.hosts = hosts;
         this.catalog = catalog;
         this.queries = queries;
@@ -44,7 +45,7 @@ final class CatalogRoutes {
         this.datacenter = settings.datacenter();
     }
 
-    List<Route> routes() {
+    List<ConsulRoute> routes() {
         return List.of(
                 read("/v1/catalog/services", this::services),
                 read("/v1/catalog/service/", this::catalogService),
@@ -60,12 +61,12 @@ final class CatalogRoutes {
                 read("/v1/status/peers", (request, _) -> json(request, List.of(self()))));
     }
 
-    private static Route read(String path, Route.Handler handler) {
-        return new Route("GET", path, List.of(), handler);
+    private static ConsulRoute read(String path, ConsulRoute.Handler handler) {
+        return new ConsulRoute("GET", path, List.of(), handler);
     }
 
-    private static Reply json(Request request, Object value) {
-        return Reply.json(request, ConsulJson.tree(value));
+    private static ConsulResponse json(Request request, Object value) {
+        return ConsulResponse.json(request, ConsulJson.tree(value));
     }
 
     /** Clients only look whether there is a leader, and cannot use the registry's nodes, so the agent names itself. */
@@ -79,7 +80,7 @@ final class CatalogRoutes {
                 + settings.listen().getPort();
     }
 
-    private Reply services(Request request, String unusedName) throws InterruptedException {
+    private ConsulResponse services(Request request, String unusedName) throws InterruptedException {
         Predicate<JsonObject> filter = FilterSchema.CATALOG_ENTRY.filter(request);
         if (!request.has("node-meta") && request.value("filter").isEmpty()) {
             return queries.answer(request, catalog::services, answer -> json(request, answer.value()));
@@ -88,19 +89,19 @@ final class CatalogRoutes {
             Map<String, Set<String>> tags = new TreeMap<>();
             select(request, answer)
                     .filter(instance -> filter.test(ConsulJson.catalogEntry(instance, datacenter, answer.index())))
-                    .map(Instance::service)
+                    .map(CatalogInstance::service)
                     .forEach(service -> tags.computeIfAbsent(service.name(), _ -> new TreeSet<>())
                             .addAll(service.tags()));
             return json(request, tags);
         });
     }
 
-    private Reply nodes(Request request, String unusedName) throws InterruptedException {
+    private ConsulResponse nodes(Request request, String unusedName) throws InterruptedException {
         Predicate<JsonObject> filter = FilterSchema.NODE.filter(request);
         return queries.answer(
                 request,
                 hosts::all,
-                answer -> Reply.array(
+                answer -> ConsulResponse.array(
                         request,
                         answer.value().stream()
                                 .filter(node -> hasMeta(request, node))
@@ -110,15 +111,15 @@ final class CatalogRoutes {
     }
 
     /** Answers {@code catalog/node}, which has the services by id, and {@code node-services}, which has a list. */
-    private Reply node(Request request, String name) throws InterruptedException {
+    private ConsulResponse node(Request request, String name) throws InterruptedException {
         Predicate<JsonObject> filter = FilterSchema.SERVICE.filter(request);
         boolean isList = request.path().startsWith("/v1/catalog/node-services/");
         Optional<Node> known = hosts.find(name);
         return queries.answer(request, () -> instancesOn(name), answer -> {
-            Optional<Node> node =
-                    known.or(() -> answer.value().stream().map(Instance::node).findFirst());
+            Optional<Node> node = known.or(
+                    () -> answer.value().stream().map(CatalogInstance::node).findFirst());
             if (node.isEmpty()) {
-                return Reply.json(
+                return ConsulResponse.json(
                         request,
                         isList
                                 ? ConsulJson.object("Node", JsonNull.INSTANCE, "Services", JsonNull.INSTANCE)
@@ -129,7 +130,7 @@ final class CatalogRoutes {
                     .map(instance -> ConsulJson.indexed(ConsulJson.service(instance.service()), answer.index()))
                     .filter(filter)
                     .forEach(service -> byId.add(service.get("ID").getAsString(), service));
-            return Reply.json(
+            return ConsulResponse.json(
                     request,
                     ConsulJson.object(
                             "Node",
@@ -139,7 +140,7 @@ final class CatalogRoutes {
         });
     }
 
-    private Reply nodeChecks(Request request, String name) throws InterruptedException {
+    private ConsulResponse nodeChecks(Request request, String name) throws InterruptedException {
         if (settings.oldConsul() != null && instancesOn(name).value().isEmpty()) {
             throw ApiException.unsupported(
                     "Listing the checks of a node that has no service instances is not supported.");
@@ -147,8 +148,8 @@ final class CatalogRoutes {
         return checks(request, () -> instancesOn(name), _ -> true);
     }
 
-    private Indexed<List<Instance>> instancesOn(String node) throws InterruptedException {
-        Indexed<List<Instance>> all = catalog.instances();
+    private Indexed<List<CatalogInstance>> instancesOn(String node) throws InterruptedException {
+        Indexed<List<CatalogInstance>> all = catalog.instances();
         return new Indexed<>(
                 all.value().stream()
                         .filter(each -> each.node().name().equalsIgnoreCase(node))
@@ -156,7 +157,7 @@ final class CatalogRoutes {
                 all.index());
     }
 
-    private Reply catalogService(Request request, String name) throws InterruptedException {
+    private ConsulResponse catalogService(Request request, String name) throws InterruptedException {
         return list(
                 request,
                 FilterSchema.CATALOG_ENTRY,
@@ -165,7 +166,7 @@ final class CatalogRoutes {
                         .map(instance -> ConsulJson.catalogEntry(instance, datacenter, index)));
     }
 
-    private Reply healthService(Request request, String name) throws InterruptedException {
+    private ConsulResponse healthService(Request request, String name) throws InterruptedException {
         boolean onlyPassing = request.flag("passing");
         return list(
                 request,
@@ -176,15 +177,16 @@ final class CatalogRoutes {
                         .map(instance -> ConsulJson.healthEntry(instance, datacenter, index)));
     }
 
-    private Reply serviceChecks(Request request, String name) throws InterruptedException {
+    private ConsulResponse serviceChecks(Request request, String name) throws InterruptedException {
         return checks(request, new OneService(catalog, name), check -> !check.ofNode());
     }
 
-    private Reply checksInState(Request request, String state) throws InterruptedException {
+    private ConsulResponse checksInState(Request request, String state) throws InterruptedException {
         return checks(request, catalog::instances, check -> state.equals("any") || state.equals(check.status()));
     }
 
-    private Reply checks(Request request, BlockingQueries.Source<List<Instance>> source, Predicate<Check> filter)
+    private ConsulResponse checks(
+            Request request, BlockingQueries.Source<List<CatalogInstance>> source, Predicate<Check> filter)
             throws InterruptedException {
         return list(request, FilterSchema.CHECK, source, (instances, index) -> {
             // The instances of a node share its checks, which are listed once.
@@ -198,18 +200,18 @@ final class CatalogRoutes {
     }
 
     /** Answers with an array that is made from the instances that the request selects, and from their index. */
-    private Reply list(
+    private ConsulResponse list(
             Request request,
             FilterSchema schema,
-            BlockingQueries.Source<List<Instance>> source,
-            BiFunction<Stream<Instance>, Long, Stream<JsonObject>> render)
+            BlockingQueries.Source<List<CatalogInstance>> source,
+            BiFunction<Stream<CatalogInstance>, Long, Stream<JsonObject>> render)
             throws InterruptedException {
-        Comparator<Instance> order = Comparator.comparing(Instance::node, order(request));
+        Comparator<CatalogInstance> order = Comparator.comparing(CatalogInstance::node, order(request));
         Predicate<JsonObject> filter = schema.filter(request);
         return queries.answer(
                 request,
                 source,
-                answer -> Reply.array(
+                answer -> ConsulResponse.array(
                         request,
                         render.apply(select(request, answer).sorted(order), answer.index())
                                 .filter(filter)));
@@ -221,11 +223,11 @@ final class CatalogRoutes {
         return Comparator.comparing(node -> !node.name().equals(near));
     }
 
-    private static Stream<Instance> select(Request request, Indexed<List<Instance>> answer) {
+    private static Stream<CatalogInstance> select(Request request, Indexed<List<CatalogInstance>> answer) {
         return answer.value().stream().filter(instance -> hasMeta(request, instance.node()));
     }
 
-    private static Stream<Instance> withTags(Request request, Stream<Instance> instances) {
+    private static Stream<CatalogInstance> withTags(Request request, Stream<CatalogInstance> instances) {
         return instances.filter(instance -> request.values("tag").stream().allMatch(instance::hasTag));
     }
 

@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.util.Durations;
 import io.meshkit.v1.ProbeSpec;
-import io.omnirelay.agent.consul.Instance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
 import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.agent.supervise.HealthChecks;
 import java.time.Duration;
@@ -71,7 +71,7 @@ record CheckDefinition(
         if (isReserved(id) || id.startsWith(maintenanceId(""))) {
             throw ApiException.invalid("The check id " + id + " is reserved. Use another CheckID.");
         }
-        String status = requireStatus(fields.text("Status", Instance.CRITICAL));
+        String status = requireStatus(fields.text("Status", CatalogInstance.CRITICAL));
         Duration ttl = fields.duration("TTL");
         Duration deregisterAfter = fields.duration("DeregisterCriticalServiceAfter");
         if (type.equals("ttl") && (ttl.isZero() || fields.isSet("Interval"))) {
@@ -110,7 +110,8 @@ record CheckDefinition(
     }
 
     static String requireStatus(String status) {
-        if (!List.of(Instance.PASSING, Instance.WARNING, Instance.CRITICAL).contains(status)) {
+        if (!List.of(CatalogInstance.PASSING, CatalogInstance.WARNING, CatalogInstance.CRITICAL)
+                .contains(status)) {
             throw ApiException.invalid("The Status of a check must be passing, warning or critical.");
         }
         return status;
@@ -124,7 +125,7 @@ record CheckDefinition(
     static CheckDefinition maintenance(String serviceId, String reason) {
         String id = maintenanceId(serviceId);
         String name = (id.equals(NODE_MAINTENANCE) ? "Node" : "Service") + " Maintenance Mode";
-        Check check = new Check(id, name, "maintenance", reason, Instance.CRITICAL, "", false);
+        Check check = new Check(id, name, "maintenance", reason, CatalogInstance.CRITICAL, "", false);
         return new CheckDefinition(
                 new JsonObject(), check, null, null, Duration.ZERO, Duration.ZERO, 0, 0, 0, OUTPUT_CHARS_MAX);
     }

@@ -4,11 +4,11 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
 import io.omnirelay.agent.consul.http.ApiException;
+import io.omnirelay.agent.consul.http.ConsulResponse;
+import io.omnirelay.agent.consul.http.ConsulRoute;
 import io.omnirelay.agent.consul.http.HttpListener;
 import io.omnirelay.agent.consul.http.PassedRequests;
-import io.omnirelay.agent.consul.http.Reply;
 import io.omnirelay.agent.consul.http.Request;
-import io.omnirelay.agent.consul.http.Route;
 import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.net.BindException;
@@ -43,12 +43,12 @@ public final class ConsulApi implements AutoCloseable {
     private final Registrations registrations;
     private final RegistryCache registry;
     private final @Nullable OldConsul oldConsul;
-    private final Catalog catalog;
+    private final ConsulCatalog catalog;
     private final BlockingQueries queries;
-    private final List<Route> routes = new ArrayList<>();
+    private final List<ConsulRoute> routes = new ArrayList<>();
     private final @Nullable ConsulMirror mirror;
-    private final Hosts hosts;
-    private final Readiness readiness;
+    private final HostResolver hosts;
+    private final MigrationReadiness readiness;
     private final Consumer<String> refusedWrites;
     private final Consumer<String> refusedReads;
     private @Nullable ConsulDns dns;
@@ -63,11 +63,11 @@ public final class ConsulApi implements AutoCloseable {
         registrations = new Registrations(client, settings.node(), files, log);
         registry = new RegistryCache(client, changes, log);
         oldConsul = oldAddress == null ? null : new OldConsul(oldAddress, settings.oldConsulToken(), changes, log);
-        catalog = new Catalog(registry, oldConsul);
+        catalog = new ConsulCatalog(registry, oldConsul);
         queries = new BlockingQueries(catalog, changes);
         mirror = oldConsul == null ? null : new ConsulMirror(oldConsul, registrations, files, new ThrottledLog(log));
-        hosts = new Hosts(settings.node(), catalog, registry, oldConsul);
-        readiness = new Readiness(settings, catalog, registry, oldConsul, mirror);
+        hosts = new HostResolver(settings.node(), catalog, registry, oldConsul);
+        readiness = new MigrationReadiness(settings, catalog, registry, oldConsul, mirror);
         refusedWrites = new ThrottledLog(log);
         refusedReads = new ThrottledLog(log);
         routes.addAll(new CatalogRoutes(catalog, hosts, queries, settings).routes());
@@ -137,7 +137,7 @@ public final class ConsulApi implements AutoCloseable {
     }
 
     /** Logs refusals, because some clients discard the status. */
-    private Reply answer(Request request) {
+    private ConsulResponse answer(Request request) {
         try {
             try {
                 return logIfRefused(request, route(request));
@@ -150,31 +150,31 @@ public final class ConsulApi implements AutoCloseable {
         } catch (ApiException e) {
             return logIfRefused(request, e.reply());
         } catch (InterruptedException e) {
-            return Reply.text(503, "The agent is stopping. Retry after it has restarted.");
+            return ConsulResponse.text(503, "The agent is stopping. Retry after it has restarted.");
         } catch (RuntimeException e) {
             log.accept("internal error (HTTP 500): failed to answer " + request.method() + " " + request.path() + ": "
                     + e);
-            return Reply.text(500, "Internal error in the agent. See the agent's log for the cause.");
+            return ConsulResponse.text(500, "Internal error in the agent. See the agent's log for the cause.");
         }
     }
 
-    private Reply route(Request request) throws InterruptedException {
+    private ConsulResponse route(Request request) throws InterruptedException {
         RequestGuard.check(request, settings);
-        Route route = routes.stream()
+        ConsulRoute route = routes.stream()
                 .filter(each -> each.matches(request))
                 .findFirst()
                 .orElseThrow(() -> unsupportedEndpoint(request));
         if (oldConsul == null && route.method().equals("GET")) {
             registry.requireAccepted();
         }
-        Optional<Reply> consuls =
+        Optional<ConsulResponse> consuls =
                 oldConsul != null && BETTER_IN_CONSUL.matcher(request.path()).matches()
                         ? oldConsul.tryAnswer(request)
                         : Optional.empty();
         return consuls.isPresent() ? consuls.get() : route.answer(request);
     }
 
-    private Reply logIfRefused(Request request, Reply reply) {
+    private ConsulResponse logIfRefused(Request request, ConsulResponse reply) {
         boolean isRead = request.method().equals("GET");
         // The other statuses of a read are answers, such as that an instance is unknown or critical.
         if (isRead ? List.of(400, 403, 405, 501).contains(reply.status()) : reply.status() >= 400) {

@@ -1,7 +1,7 @@
 package io.omnirelay.agent.consul;
 
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Origin;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Origin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ final class ConsulChecks {
             "Registration in Consul",
             "",
             "",
-            Instance.CRITICAL,
+            CatalogInstance.CRITICAL,
             "The instance was deregistered only in Consul."
                     + " Deregister it from this agent too, or register it again.",
             false);
@@ -62,7 +62,7 @@ final class ConsulChecks {
     }
 
     /** Returns the instance as its callers should see it. */
-    Instance applyTo(Instance own) {
+    CatalogInstance applyTo(CatalogInstance own) {
         if (checks == null) {
             return own;
         }
@@ -82,7 +82,7 @@ final class ConsulChecks {
                         + (consuls.type().matches("script|docker|os_service")
                                 ? "The agent runs no " + consuls.type() + " checks, so replace it with a TTL check."
                                 : "Send its definition to /v1/agent/check/register on its host."));
-            } else if (current && ours.hasExpired() && !consuls.status().equals(Instance.CRITICAL)) {
+            } else if (current && ours.hasExpired() && !consuls.status().equals(CatalogInstance.CRITICAL)) {
                 merged.put(consuls.id(), consuls);
                 gaps.add(subject + " receives its TTL updates only in Consul."
                         + " Configure the application to send them to this agent's port.");
@@ -92,7 +92,7 @@ final class ConsulChecks {
                         + " in the agent. For the agent's result, see /v1/agent/checks on its host.");
             }
         }
-        return new Instance(
+        return new CatalogInstance(
                 own.node(),
                 own.service(),
                 List.copyOf(merged.values()),

@@ -4,17 +4,17 @@ import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Node;
-import io.omnirelay.agent.consul.Instance.Origin;
-import io.omnirelay.agent.consul.Instance.Service;
-import io.omnirelay.agent.consul.Instance.Weights;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
+import io.omnirelay.agent.consul.CatalogInstance.Origin;
+import io.omnirelay.agent.consul.CatalogInstance.Service;
+import io.omnirelay.agent.consul.CatalogInstance.Weights;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Converts an {@link Instance} and its parts to and from the JSON of Consul's API. */
+/** Converts an {@link CatalogInstance} and its parts to and from the JSON of Consul's API. */
 final class ConsulJson {
     private static final Gson GSON = new Gson();
 
@@ -85,7 +85,7 @@ final class ConsulJson {
         return json;
     }
 
-    static JsonObject check(Instance instance, Check check) {
+    static JsonObject check(CatalogInstance instance, Check check) {
         return object(
                 "Node", instance.node().name(),
                 "CheckID", check.id(),
@@ -101,7 +101,7 @@ final class ConsulJson {
     }
 
     /** Returns an element of the response of {@code /v1/health/service}. */
-    static JsonObject healthEntry(Instance instance, String datacenter, long index) {
+    static JsonObject healthEntry(CatalogInstance instance, String datacenter, long index) {
         return object(
                 "Node", indexed(node(instance.node(), datacenter), index),
                 "Service", indexed(service(instance.service()), index),
@@ -109,7 +109,7 @@ final class ConsulJson {
     }
 
     /** Returns an element of the response of {@code /v1/catalog/service}. */
-    static JsonObject catalogEntry(Instance instance, String datacenter, long index) {
+    static JsonObject catalogEntry(CatalogInstance instance, String datacenter, long index) {
         return indexed(flatten(node(instance.node(), datacenter), service(instance.service())), index);
     }
 
@@ -123,7 +123,7 @@ final class ConsulJson {
     }
 
     /** Returns only what {@link #readInstance} needs, so that the checks do not repeat the tags. */
-    static JsonObject compact(Instance instance) {
+    static JsonObject compact(CatalogInstance instance) {
         Node node = instance.node();
         JsonObject json = object(
                 "Node", object("Node", node.name(), "Address", node.address(), "Meta", node.meta()),
@@ -149,10 +149,10 @@ final class ConsulJson {
     }
 
     /** Reads a {@link #healthEntry} or the {@link #compact} form. */
-    static Instance readInstance(JsonElement json) {
+    static CatalogInstance readInstance(JsonElement json) {
         Fields entry = new Fields(json);
         Fields service = new Fields(entry.object("Service"));
-        return new Instance(
+        return new CatalogInstance(
                 readNode(entry.object("Node")),
                 readService(service, service.text("Service")),
                 entry.list("Checks").stream().map(ConsulJson::readCheck).toList(),

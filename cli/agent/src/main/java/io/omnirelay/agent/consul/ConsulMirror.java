@@ -3,9 +3,9 @@ package io.omnirelay.agent.consul;
 import com.google.common.base.Ascii;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.omnirelay.agent.consul.Instance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
 import io.omnirelay.agent.consul.http.ApiException;
-import io.omnirelay.agent.consul.http.Reply;
+import io.omnirelay.agent.consul.http.ConsulResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,13 +139,13 @@ final class ConsulMirror implements AutoCloseable {
 
     private void copyAll() throws IOException {
         Snapshot known = read();
-        List<Instance> instances = registrations.ownResults();
+        List<CatalogInstance> instances = registrations.ownResults();
         uncopiedIds.retainAll(
                 instances.stream().map(instance -> instance.service().id()).toList());
         // An agent that has never been used has nothing newer than Consul.
         boolean isAhead = files.isAheadOfConsul()
                 && (instances.size() > 1 || !instances.getFirst().checks().isEmpty());
-        for (Instance instance : instances) {
+        for (CatalogInstance instance : instances) {
             String id = instance.service().id();
             try {
                 // An instance that Consul once had was removed there, and must not return.
@@ -165,7 +165,7 @@ final class ConsulMirror implements AutoCloseable {
         }
     }
 
-    private void copy(Instance instance, List<Check> inConsul) throws IOException {
+    private void copy(CatalogInstance instance, List<Check> inConsul) throws IOException {
         String id = instance.service().id();
         ServiceDefinition definition = registrations.definition(id).orElse(null);
         if (definition == null) {
@@ -180,8 +180,8 @@ final class ConsulMirror implements AutoCloseable {
             // Consul keeps the status of a check that it already has, and one from its files starts as critical.
             Check state = states.get(old.id());
             if (state != null
-                    && old.status().equals(Instance.CRITICAL)
-                    && !state.status().equals(Instance.CRITICAL)) {
+                    && old.status().equals(CatalogInstance.CRITICAL)
+                    && !state.status().equals(CatalogInstance.CRITICAL)) {
                 put("check/deregister/" + OldConsul.encode(old.id()), "");
             }
         }
@@ -191,7 +191,7 @@ final class ConsulMirror implements AutoCloseable {
             JsonObject check = element.getAsJsonObject();
             Check state = states.get(check.get("CheckID").getAsString());
             check.keySet().removeIf("Status"::equalsIgnoreCase);
-            check.addProperty("Status", state == null ? Instance.CRITICAL : state.status());
+            check.addProperty("Status", state == null ? CatalogInstance.CRITICAL : state.status());
             if (isHost) {
                 check.add("ID", check.remove("CheckID"));
                 put("check/register", check.toString());
@@ -219,7 +219,7 @@ final class ConsulMirror implements AutoCloseable {
     }
 
     private void put(String path, String body) throws IOException {
-        Reply reply = consul.put("/v1/agent/" + path, body);
+        ConsulResponse reply = consul.put("/v1/agent/" + path, body);
         if (reply.status() != 200) {
             throw new ApiException(reply.status(), reply.body());
         }

@@ -1,6 +1,6 @@
 package io.omnirelay.agent.consul;
 
-import io.omnirelay.agent.consul.Instance.Node;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;

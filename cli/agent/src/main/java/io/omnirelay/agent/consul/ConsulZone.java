@@ -4,8 +4,8 @@ import io.meshkit.dns.Answer;
 import io.meshkit.dns.Question;
 import io.meshkit.dns.Zone;
 import io.netty.util.NetUtil;
-import io.omnirelay.agent.consul.Instance.Node;
-import io.omnirelay.agent.consul.Instance.Service;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
+import io.omnirelay.agent.consul.CatalogInstance.Service;
 import io.omnirelay.agent.consul.http.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -30,7 +30,7 @@ import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
-/** Consul's DNS names for services and hosts, answered from the same {@link Catalog} as the HTTP API. Thread-safe. */
+/** Consul's DNS names for services and hosts, answered from the same {@link ConsulCatalog} as the HTTP API. Thread-safe. */
 final class ConsulZone extends Zone {
     /** Consul's default, with which a failed instance leaves all answers at once. */
     private static final long TTL_SECONDS = 0;
@@ -61,13 +61,13 @@ final class ConsulZone extends Zone {
         }
     }
 
-    private final Catalog catalog;
-    private final Hosts hosts;
+    private final ConsulCatalog catalog;
+    private final HostResolver hosts;
     private final String datacenter;
     private final boolean onlyPassing;
     private final Pattern ownScope;
 
-    ConsulZone(ConsulSettings.Dns settings, String datacenter, Catalog catalog, Hosts hosts) {
+    ConsulZone(ConsulSettings.Dns settings, String datacenter, ConsulCatalog catalog, HostResolver hosts) {
         super(settings.domain(), TTL_SECONDS);
         this.catalog = catalog;
         this.hosts = hosts;
@@ -143,7 +143,7 @@ final class ConsulZone extends Zone {
                 isSrvStyle(labels)
                         ? labels.getLast().replaceFirst("^_(tcp$)?", "")
                         : String.join(".", labels.subList(0, labels.size() - 1)));
-        List<Instance> healthy = catalog.instances(name).value().stream()
+        List<CatalogInstance> healthy = catalog.instances(name).value().stream()
                 .filter(each -> tag.isEmpty() || each.hasTag(tag))
                 .filter(each ->
                         onlyPassing ? each.isPassing() : each.firstCritical().isEmpty())
@@ -153,7 +153,7 @@ final class ConsulZone extends Zone {
         }
         // An answer that is truncated must not always leave out the same instances.
         Collections.shuffle(healthy, ThreadLocalRandom.current());
-        List<Instance> chosen = healthy.subList(0, Math.min(healthy.size(), RECORDS_MAX));
+        List<CatalogInstance> chosen = healthy.subList(0, Math.min(healthy.size(), RECORDS_MAX));
         return Optional.of(
                 question.type() == Type.SRV
                         ? srvRecords(question, chosen)
@@ -166,7 +166,7 @@ final class ConsulZone extends Zone {
     }
 
     /** As in Consul, a tagged address of the requested family comes first, and IPv6 if either will do. */
-    private static String address(Instance instance, int type) {
+    private static String address(CatalogInstance instance, int type) {
         List<String> tags = switch (type) {
             case Type.A -> List.of("lan_ipv4");
             case Type.AAAA -> List.of("lan_ipv6");
@@ -189,9 +189,9 @@ final class ConsulZone extends Zone {
         return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
-    private Answer srvRecords(Question question, List<Instance> instances) throws InterruptedException {
+    private Answer srvRecords(Question question, List<CatalogInstance> instances) throws InterruptedException {
         Set<Record> records = new LinkedHashSet<>();
-        for (Instance instance : instances) {
+        for (CatalogInstance instance : instances) {
             Service service = instance.service();
             int weight = instance.isPassing()
                     ? service.weights().passing()
@@ -204,7 +204,7 @@ final class ConsulZone extends Zone {
     }
 
     /** Uses the name of the host only if that resolves to the instance's address. */
-    private Optional<Name> target(Instance instance) throws InterruptedException {
+    private Optional<Name> target(CatalogInstance instance) throws InterruptedException {
         String address = address(instance, Type.SRV);
         Optional<byte[]> ip = ip(address);
         if (ip.isEmpty()) {

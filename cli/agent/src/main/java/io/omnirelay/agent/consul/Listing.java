@@ -11,11 +11,11 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.ServiceEndpoint;
 import io.meshkit.v1.ServiceSubset;
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Node;
-import io.omnirelay.agent.consul.Instance.Origin;
-import io.omnirelay.agent.consul.Instance.Service;
-import io.omnirelay.agent.consul.Instance.Weights;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
+import io.omnirelay.agent.consul.CatalogInstance.Origin;
+import io.omnirelay.agent.consul.CatalogInstance.Service;
+import io.omnirelay.agent.consul.CatalogInstance.Weights;
 import io.omnirelay.cli.output.Names;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +42,8 @@ final class Listing {
     static final String STATUS = PREFIX + "_status:";
 
     /** Clients expect this check on every node. It always passes, because the registry has no record of hosts. */
-    static final Check NODE_CHECK = new Check("serfHealth", "Serf Health Status", "", "", Instance.PASSING, "", true);
+    static final Check NODE_CHECK =
+            new Check("serfHealth", "Serf Health Status", "", "", CatalogInstance.PASSING, "", true);
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("\\[?(.*?)]?:(\\d{1,5})");
 
@@ -101,7 +102,7 @@ final class Listing {
      * @param peers those of the service's {@link #roles}
      * @param isComplete false if the credential may not read all of them, so that some are known only by their address
      */
-    List<Instance> instances(Stream<Peer> peers, boolean isComplete) {
+    List<CatalogInstance> instances(Stream<Peer> peers, boolean isComplete) {
         Map<String, Peer> members = new HashMap<>();
         if (!isComplete) {
             endpoints.forEach((id, endpoint) -> members.put(id, sketch(endpoint)));
@@ -135,10 +136,10 @@ final class Listing {
                 .build();
     }
 
-    private Instance instance(Peer peer) {
+    private CatalogInstance instance(Peer peer) {
         ServiceEndpoint endpoint = endpoints.getOrDefault(peer.getId(), ServiceEndpoint.getDefaultInstance());
-        Optional<Instance> stored = PeerRecords.read(peer);
-        Instance instance = stored.orElseGet(() -> describe(name, peer, endpoint));
+        Optional<CatalogInstance> stored = PeerRecords.read(peer);
+        CatalogInstance instance = stored.orElseGet(() -> describe(name, peer, endpoint));
         Service service = instance.service();
         List<Check> checks = new ArrayList<>(List.of(NODE_CHECK));
         checks.addAll(instance.checks());
@@ -153,7 +154,7 @@ final class Listing {
             checks.add(check(ROUTING + service.id(), "Routing by the registry", exclusion));
         }
         int port = resolution.getService().getPort();
-        return new Instance(
+        return new CatalogInstance(
                 instance.node(),
                 new Service(
                         service.id(),
@@ -182,11 +183,18 @@ final class Listing {
     }
 
     private static Check check(String id, String name, String failure) {
-        return new Check(id, name, "", "", failure.isEmpty() ? Instance.PASSING : Instance.CRITICAL, failure, false);
+        return new Check(
+                id,
+                name,
+                "",
+                "",
+                failure.isEmpty() ? CatalogInstance.PASSING : CatalogInstance.CRITICAL,
+                failure,
+                false);
     }
 
     /** Describes a peer that was not registered through the Consul API, as the only instance on a node of its own. */
-    static Instance describe(String name, Peer peer, ServiceEndpoint endpoint) {
+    static CatalogInstance describe(String name, Peer peer, ServiceEndpoint endpoint) {
         Matcher address = HOST_AND_PORT.matcher(
                 endpoint.getAddress().isEmpty() && peer.getEndpointsCount() > 0
                         ? peer.getEndpoints(0).getAddress()
@@ -197,7 +205,7 @@ final class Listing {
         List<String> tags = peer.getCapabilitiesList();
         Service service = new Service(
                 peer.getId(), name, tags, host, port, meta, Weights.DEFAULT, false, new JsonObject(), new JsonObject());
-        return new Instance(new Node(peer.getId(), host, Map.of()), service, List.of(), Origin.PEER, List.of());
+        return new CatalogInstance(new Node(peer.getId(), host, Map.of()), service, List.of(), Origin.PEER, List.of());
     }
 
     /** Returns why the peer gets no calls even if it is healthy, or an empty string. */

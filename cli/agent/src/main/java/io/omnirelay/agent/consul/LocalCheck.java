@@ -3,7 +3,7 @@ package io.omnirelay.agent.consul;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;
 import io.meshkit.v1.ProbeSpec;
-import io.omnirelay.agent.consul.Instance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
 import io.omnirelay.agent.supervise.CheckMessages;
 import io.omnirelay.agent.supervise.HealthChecks;
 import java.time.Duration;
@@ -62,9 +62,12 @@ final class LocalCheck implements AutoCloseable {
         successes = isUp ? successes + 1 : 0;
         failures = isUp ? 0 : failures + 1;
         if (isUp ? successes >= definition.successesBeforePassing() : failures >= definition.failuresBeforeCritical()) {
-            report(isBusy ? Instance.WARNING : isUp ? Instance.PASSING : Instance.CRITICAL, result.getMessage(), now);
+            report(
+                    isBusy ? CatalogInstance.WARNING : isUp ? CatalogInstance.PASSING : CatalogInstance.CRITICAL,
+                    result.getMessage(),
+                    now);
         } else if (!isUp && failures >= definition.failuresBeforeWarning()) {
-            report(Instance.WARNING, result.getMessage(), now);
+            report(CatalogInstance.WARNING, result.getMessage(), now);
         }
     }
 
@@ -79,7 +82,7 @@ final class LocalCheck implements AutoCloseable {
     /** Makes a TTL check critical if its last report is too old. */
     void expire(Instant now) {
         if (!isCritical() && hasPassed(definition.ttl(), reportedAt, now)) {
-            report(Instance.CRITICAL, Instance.TTL_EXPIRED, now);
+            report(CatalogInstance.CRITICAL, CatalogInstance.TTL_EXPIRED, now);
         }
     }
 
@@ -88,7 +91,7 @@ final class LocalCheck implements AutoCloseable {
     }
 
     private boolean isCritical() {
-        return state.status().equals(Instance.CRITICAL);
+        return state.status().equals(CatalogInstance.CRITICAL);
     }
 
     private static boolean hasPassed(Duration limit, Instant since, Instant now) {

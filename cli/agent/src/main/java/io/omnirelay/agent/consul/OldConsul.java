@@ -5,8 +5,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import io.omnirelay.agent.consul.http.ApiException;
+import io.omnirelay.agent.consul.http.ConsulResponse;
 import io.omnirelay.agent.consul.http.PassedRequests;
-import io.omnirelay.agent.consul.http.Reply;
 import io.omnirelay.agent.consul.http.Request;
 import io.omnirelay.agent.consul.http.Upstream;
 import java.io.IOException;
@@ -78,7 +78,7 @@ final class OldConsul implements AutoCloseable {
     }
 
     /** Returns the instances of a service, or empty if Consul does not answer. */
-    Optional<List<Instance>> instances(String name) throws InterruptedException {
+    Optional<List<CatalogInstance>> instances(String name) throws InterruptedException {
         return list("/v1/health/service/" + encode(name) + "?stale", ConsulJson::readInstance);
     }
 
@@ -112,7 +112,7 @@ final class OldConsul implements AutoCloseable {
     }
 
     /** Sends a write to Consul, and returns its response or the reason why there is none. */
-    Reply write(String target, String body) {
+    ConsulResponse write(String target, String body) {
         try {
             return put(target, body);
         } catch (IOException e) {
@@ -120,16 +120,16 @@ final class OldConsul implements AutoCloseable {
         }
     }
 
-    Reply put(String target, String body) throws IOException {
-        Reply reply = call("PUT", target, body, Upstream.CALL_TIMEOUT);
+    ConsulResponse put(String target, String body) throws IOException {
+        ConsulResponse reply = call("PUT", target, body, Upstream.CALL_TIMEOUT);
         changed();
         return reply;
     }
 
     /** Lets Consul answer a request that this agent cannot, and notes that for the readiness check. */
-    Reply passOn(Request request, String reason) throws InterruptedException {
+    ConsulResponse passOn(Request request, String reason) throws InterruptedException {
         try (PassedRequests.Call call = passed.begin(PassedRequests.kindOf(request), reason)) {
-            Reply reply = upstream.pass(request);
+            ConsulResponse reply = upstream.pass(request);
             if (reply.status() == 400) {
                 call.discard();
             }
@@ -141,7 +141,7 @@ final class OldConsul implements AutoCloseable {
     }
 
     /** Returns Consul's answer to a read for which this agent has a less detailed one. It uses the client's token. */
-    Optional<Reply> tryAnswer(Request request) throws InterruptedException {
+    Optional<ConsulResponse> tryAnswer(Request request) throws InterruptedException {
         return reachable
                 ? Optional.of(upstream.pass(request, Upstream.CALL_TIMEOUT))
                         .filter(reply -> reply.status() != 403 && reply.status() != 500)
@@ -164,7 +164,7 @@ final class OldConsul implements AutoCloseable {
         reads.acquire();
         try {
             // A refusal may be about one name, so it does not count as an outage. The watches notice those.
-            Optional<Reply> reply =
+            Optional<ConsulResponse> reply =
                     reachable ? Optional.of(call("GET", target, "", Upstream.CALL_TIMEOUT)) : Optional.empty();
             return reply.filter(each -> each.status() == 200).map(each -> parser.apply(Fields.parse(each.body())));
         } catch (IOException | ApiException | IllegalStateException e) {
@@ -196,15 +196,15 @@ final class OldConsul implements AutoCloseable {
         }
     }
 
-    private Reply get(String target, Duration timeout) throws IOException {
-        Reply reply = call("GET", target, "", timeout);
+    private ConsulResponse get(String target, Duration timeout) throws IOException {
+        ConsulResponse reply = call("GET", target, "", timeout);
         if (reply.status() != 200) {
             throw new IOException("status " + reply.status() + ": " + reply.body());
         }
         return reply;
     }
 
-    private Reply call(String method, String target, String body, Duration timeout) throws IOException {
+    private ConsulResponse call(String method, String target, String body, Duration timeout) throws IOException {
         return upstream.call(
                 method,
                 target,

@@ -52,10 +52,10 @@ final class PeerCache {
 
     /** Stores the peer, and adds the roles that this affects to the set. */
     void put(String filter, Peer peer, Set<String> changedRoles) {
-        Optional<Instance> stored = PeerRecords.read(peer);
+        Optional<CatalogInstance> stored = PeerRecords.read(peer);
         byte[] encoded = PeerRecords.servedFields(peer, stored.isPresent()).toByteArray();
         long bytes = encoded.length
-                + stored.map(Instance::heapBytes)
+                + stored.map(CatalogInstance::heapBytes)
                         .orElseGet(() -> ADDED_CHECKS_BYTES
                                 + Listing.describe(peer.getRole(), peer, ServiceEndpoint.getDefaultInstance())
                                         .heapBytes());

@@ -4,7 +4,7 @@ import io.meshkit.domain.services.ServiceSelector;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RecordMeta;
-import io.omnirelay.agent.consul.Instance.Service;
+import io.omnirelay.agent.consul.CatalogInstance.Service;
 import io.omnirelay.agent.consul.http.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -52,7 +52,7 @@ final class PeerRecords {
                 .replace("-", "");
     }
 
-    static Peer toPeer(Instance instance, String transport) {
+    static Peer toPeer(CatalogInstance instance, String transport) {
         Service service = instance.service();
         Peer.Builder peer = Peer.newBuilder()
                 .setId(peerId(instance.node().name(), service.id()))
@@ -122,7 +122,7 @@ final class PeerRecords {
      * Returns the instance that is stored in the peer, if any. Whoever registers a peer can write its annotations, so
      * an instance is ignored if it claims another's identity, or the state of a whole node.
      */
-    static Optional<Instance> read(Peer peer) {
+    static Optional<CatalogInstance> read(Peer peer) {
         RecordMeta meta = peer.getMeta();
         String parts = meta.getAnnotationsOrDefault(KEY, "");
         if (!parts.matches("\\d\\d?")) {
@@ -132,7 +132,7 @@ final class PeerRecords {
                 .mapToObj(i -> meta.getAnnotationsOrDefault(KEY + "." + i, ""))
                 .collect(Collectors.joining());
         try {
-            Instance instance = ConsulJson.readInstance(Fields.parse(json));
+            CatalogInstance instance = ConsulJson.readInstance(Fields.parse(json));
             Service service = instance.service();
             boolean isGenuine = peer.getId().equals(peerId(instance.node().name(), service.id()))
                     && peer.getRole().equals(service.name())

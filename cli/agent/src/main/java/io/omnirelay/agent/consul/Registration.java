@@ -4,9 +4,9 @@ import io.meshkit.api.DownReasons;
 import io.meshkit.v1.DownReason;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerDown;
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Node;
-import io.omnirelay.agent.consul.Instance.Service;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
+import io.omnirelay.agent.consul.CatalogInstance.Service;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -41,7 +41,7 @@ final class Registration implements AutoCloseable {
     private Service service;
     private ConsulChecks inConsul = new ConsulChecks();
     private long writtenNanos = System.nanoTime();
-    private Instance published;
+    private CatalogInstance published;
     private Instant publishedAt = Instant.EPOCH;
 
     /** True from the deregistration until the registry has recorded it. */
@@ -49,7 +49,7 @@ final class Registration implements AutoCloseable {
 
     Registration(Node node, Service service, PeerPublisher publisher, @Nullable Registration host) {
         this.host = host;
-        this.published = new Instance(node, service, List.of());
+        this.published = new CatalogInstance(node, service, List.of());
         this.node = node;
         this.service = service;
         this.publisher = publisher;
@@ -60,17 +60,17 @@ final class Registration implements AutoCloseable {
     }
 
     /** Returns the instance with the agent's own results, including those of the node's checks. */
-    Instance instance() {
+    CatalogInstance instance() {
         Stream<Check> own = checks.values().stream().map(LocalCheck::state);
         Stream<Check> all = host == null
                 ? own.map(check -> new Check(
                         check.id(), check.name(), check.type(), check.notes(), check.status(), check.output(), true))
                 : Stream.concat(own, host.instance().checks().stream());
-        return new Instance(node, service, all.toList());
+        return new CatalogInstance(node, service, all.toList());
     }
 
     /** Returns the instance as its callers should see it. */
-    Instance effective() {
+    CatalogInstance effective() {
         return inConsul.applyTo(instance());
     }
 
@@ -165,7 +165,7 @@ final class Registration implements AutoCloseable {
 
     /** Returns true if the instance has changed enough to be published again. */
     boolean isDue(Instant now) {
-        Instance next = effective();
+        CatalogInstance next = effective();
         return !removed
                 && (next.origin() != published.origin()
                         || !next.gaps().equals(published.gaps())
@@ -189,8 +189,8 @@ final class Registration implements AutoCloseable {
         if (host == null) {
             return CompletableFuture.completedFuture(Peer.getDefaultInstance());
         }
-        List<String> worstFirst = List.of(Instance.CRITICAL, Instance.WARNING, Instance.PASSING);
-        Instance instance = published.withChecks(published.checks().stream()
+        List<String> worstFirst = List.of(CatalogInstance.CRITICAL, CatalogInstance.WARNING, CatalogInstance.PASSING);
+        CatalogInstance instance = published.withChecks(published.checks().stream()
                 .sorted(Comparator.comparingInt(check -> worstFirst.indexOf(check.status())))
                 .limit(PUBLISHED_CHECKS_MAX)
                 .map(Registration::forOneInstance)

@@ -4,9 +4,9 @@ import com.google.gson.JsonObject;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ProbeResult;
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Node;
-import io.omnirelay.agent.consul.Instance.Service;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Node;
+import io.omnirelay.agent.consul.CatalogInstance.Service;
 import io.omnirelay.agent.consul.http.ApiException;
 import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
@@ -92,14 +92,14 @@ final class Registrations implements AutoCloseable {
     }
 
     /** Returns the instances as their callers see them. */
-    synchronized List<Instance> instances() {
+    synchronized List<CatalogInstance> instances() {
         return active().filter(each -> each != host)
                 .map(Registration::effective)
                 .toList();
     }
 
     /** Returns the agent's own results. The first element is the host, with the checks of the node. */
-    synchronized List<Instance> ownResults() {
+    synchronized List<CatalogInstance> ownResults() {
         return active().sorted(Comparator.comparing(each -> each != host))
                 .map(Registration::instance)
                 .toList();
@@ -334,7 +334,7 @@ final class Registrations implements AutoCloseable {
         if (alias != null) {
             String id = alias.serviceId().isEmpty() ? host.id() : alias.serviceId();
             Optional<String> status = find(id).map(target -> target.instance().status());
-            check.report(status.orElse(Instance.CRITICAL), id + " is " + status.orElse("not registered"), now);
+            check.report(status.orElse(CatalogInstance.CRITICAL), id + " is " + status.orElse("not registered"), now);
         }
     }
 

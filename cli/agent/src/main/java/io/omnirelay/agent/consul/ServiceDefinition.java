@@ -2,8 +2,8 @@ package io.omnirelay.agent.consul;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.omnirelay.agent.consul.Instance.Service;
-import io.omnirelay.agent.consul.Instance.Weights;
+import io.omnirelay.agent.consul.CatalogInstance.Service;
+import io.omnirelay.agent.consul.CatalogInstance.Weights;
 import io.omnirelay.agent.consul.http.ApiException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.omnirelay.agent.consul;
 import io.meshkit.api.DownReasons;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ResolveServiceResponse;
-import io.omnirelay.agent.consul.Instance.Check;
-import io.omnirelay.agent.consul.Instance.Origin;
+import io.omnirelay.agent.consul.CatalogInstance.Check;
+import io.omnirelay.agent.consul.CatalogInstance.Origin;
 import io.omnirelay.agent.consul.http.ApiException;
 import java.util.Comparator;
 import java.util.List;
@@ -26,19 +26,19 @@ final class ServiceView {
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The instances of the registry and of Consul, by their keys. */
-    record Sources(Map<String, Instance> registry, Map<String, Instance> consul, boolean hasRecord) {}
+    record Sources(Map<String, CatalogInstance> registry, Map<String, CatalogInstance> consul, boolean hasRecord) {}
 
     private final String name;
     private final RegistryCache registry;
     private final @Nullable OldConsul oldConsul;
     private volatile Listing listing;
-    private List<Instance> fromRegistry = List.of();
-    private @Nullable List<Instance> fromConsul;
+    private List<CatalogInstance> fromRegistry = List.of();
+    private @Nullable List<CatalogInstance> fromConsul;
     private boolean isConsulCurrent;
     private long registryChange = -1;
     private long consulChange = -1;
     private long refreshedNanos = System.nanoTime();
-    private @Nullable Indexed<List<Instance>> current;
+    private @Nullable Indexed<List<CatalogInstance>> current;
     private volatile long heapBytes;
     private volatile boolean isOnlyInRegistry;
 
@@ -49,7 +49,7 @@ final class ServiceView {
         this.listing = new Listing(name, ResolveServiceResponse.getDefaultInstance());
     }
 
-    synchronized Indexed<List<Instance>> read() throws InterruptedException {
+    synchronized Indexed<List<CatalogInstance>> read() throws InterruptedException {
         boolean isOld = System.nanoTime() - refreshedNanos > REFRESH_NANOS;
         boolean hasChanged = false;
         if (isOld || registryChange != lastRegistryChange()) {
@@ -58,7 +58,7 @@ final class ServiceView {
         }
         if (oldConsul != null && (isOld || consulChange != oldConsul.lastChange())) {
             consulChange = oldConsul.lastChange();
-            Optional<List<Instance>> latest = oldConsul.instances(name);
+            Optional<List<CatalogInstance>> latest = oldConsul.instances(name);
             isConsulCurrent = latest.isPresent();
             fromConsul = latest.orElse(fromConsul);
             hasChanged = true;
@@ -66,7 +66,9 @@ final class ServiceView {
         if (hasChanged || current == null) {
             current = Indexed.after(current, merge());
             heapBytes = listing.heapBytes()
-                    + current.value().stream().mapToLong(Instance::heapBytes).sum();
+                    + current.value().stream()
+                            .mapToLong(CatalogInstance::heapBytes)
+                            .sum();
             isOnlyInRegistry = !fromRegistry.isEmpty() && (fromConsul == null || fromConsul.isEmpty());
         }
         return current;
@@ -103,8 +105,8 @@ final class ServiceView {
         return new Sources(byKey(fromRegistry), byKey(consulInstances()), listing.hasRecord());
     }
 
-    private static Map<String, Instance> byKey(List<Instance> instances) {
-        Map<String, Instance> byKey = new TreeMap<>();
+    private static Map<String, CatalogInstance> byKey(List<CatalogInstance> instances) {
+        Map<String, CatalogInstance> byKey = new TreeMap<>();
         instances.forEach(instance -> byKey.put(instance.key(), instance));
         return byKey;
     }
@@ -159,10 +161,10 @@ final class ServiceView {
         return listing.roles().stream().map(registry::peers).reduce(Stream.empty(), Stream::concat);
     }
 
-    private List<Instance> merge() {
-        Map<String, Instance> merged = byKey(consulInstances());
-        for (Instance ours : fromRegistry) {
-            Instance consuls = merged.get(ours.key());
+    private List<CatalogInstance> merge() {
+        Map<String, CatalogInstance> merged = byKey(consulInstances());
+        for (CatalogInstance ours : fromRegistry) {
+            CatalogInstance consuls = merged.get(ours.key());
             String id = ours.service().id();
             // A service record can select other peers than Consul's, and change their ports and weights.
             boolean followsConsul = isConsulCurrent && ours.origin() == Origin.ATTACHED_AGENT && !listing.hasRecord();
@@ -180,7 +182,7 @@ final class ServiceView {
     }
 
     /** Leaves out what was deregistered on a host that has stopped using Consul, whose agent there never learns it. */
-    private List<Instance> consulInstances() {
+    private List<CatalogInstance> consulInstances() {
         if (fromConsul == null) {
             return List.of();
         }
@@ -198,7 +200,7 @@ final class ServiceView {
                 .filter(Listing::isListed)
                 .flatMap(peer -> PeerRecords.read(peer).stream())
                 .filter(instance -> instance.node().name().equals(node))
-                .map(Instance::origin)
+                .map(CatalogInstance::origin)
                 .collect(Collectors.toSet())
                 .equals(Set.of(Origin.AGENT));
     }

@@ -4,8 +4,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ProbeSpec;
 import io.omnirelay.cli.input.Faults;
-import io.omnirelay.cli.input.MessageReader;
 import io.omnirelay.cli.input.OptionValues;
+import io.omnirelay.cli.input.YamlMessageReader;
 import io.omnirelay.cli.input.YamlText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ final class ServicesFile {
             }
         }
         Peer.Builder peer = Peer.newBuilder();
-        new MessageReader(errors)
+        new YamlMessageReader(errors)
                 .read(new MappingNode(mapping.getTag(), peerFields, mapping.getFlowStyle()), path, peer);
         if (!errors.isEmpty()) {
             // Validating a partly parsed service would only cause follow-up errors.
@@ -143,7 +143,7 @@ final class ServicesFile {
             }
         }
         ProbeSpec.Builder check = ProbeSpec.newBuilder();
-        new MessageReader(errors)
+        new YamlMessageReader(errors)
                 .read(new MappingNode(mapping.getTag(), probeFields, mapping.getFlowStyle()), path, check);
         return HealthChecks.withHeaders(check.build(), headers);
     }

@@ -85,7 +85,7 @@ class CheckDefinitionTest {
         LocalCheck check = check("'TCP':':PORT','FailuresBeforeWarning':2,'FailuresBeforeCritical':3");
         check.record(ProbeResult.newBuilder().setOk(true).build(), Instant.now());
 
-        for (String status : List.of(Instance.PASSING, Instance.WARNING, Instance.CRITICAL)) {
+        for (String status : List.of(CatalogInstance.PASSING, CatalogInstance.WARNING, CatalogInstance.CRITICAL)) {
             check.record(ProbeResult.getDefaultInstance(), Instant.now());
             assertThat(check.state().status()).isEqualTo(status);
         }

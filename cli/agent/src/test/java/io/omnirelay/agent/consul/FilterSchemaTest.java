@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FilterSchemaTest {
-    private static final Instance INSTANCE = ConsulJson.readInstance(Fields.parse("""
+    private static final CatalogInstance INSTANCE = ConsulJson.readInstance(Fields.parse("""
             {"Node": {"Node": "h1"},
              "Service": {"Service": "shop", "Port": 80, "Tags": ["v1.2"],
                          "Meta": {"a-b": "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"}},

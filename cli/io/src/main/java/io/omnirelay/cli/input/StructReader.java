@@ -66,7 +66,7 @@ public final class StructReader {
         String text = scalar.getValue();
         boolean isVersionField = path.toLowerCase(Locale.ROOT).endsWith("version") && text.matches("\\d+\\.\\d*0");
         return !JsonNodeParser.isJson(scalar)
-                && text.length() <= MessageReader.NUMBER_CHARS_MAX
+                && text.length() <= YamlMessageReader.NUMBER_CHARS_MAX
                 && (isVersionField || TRAILING_ZERO_VERSION.matcher(text).matches());
     }
 
@@ -77,7 +77,7 @@ public final class StructReader {
             return struct.build();
         }
         for (NodeTuple entry : mapping.getValue()) {
-            String name = MessageReader.key(entry);
+            String name = YamlMessageReader.key(entry);
             String fieldPath = Faults.childPath(path, name);
             if (struct.containsFields(name)) {
                 faults.add(entry.getKeyNode(), fieldPath, "duplicate key");

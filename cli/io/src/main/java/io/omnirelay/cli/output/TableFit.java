@@ -1,12 +1,12 @@
 package io.omnirelay.cli.output;
 
-import io.omnirelay.cli.output.Table.Priority;
+import io.omnirelay.cli.output.TextTable.Priority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Chooses which columns of a {@link Table} fit the terminal's width, by their importance, and how wide each is.
+ * Chooses which columns of a {@link TextTable} fit the terminal's width, by their importance, and how wide each is.
  *
  * @param columns the indexes of the chosen columns, from left to right
  * @param widths the widths of those columns

@@ -13,7 +13,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.BulkChange;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.output.ShellWord;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -77,7 +77,7 @@ record EndAccess(MeshCommand mesh, EndAccessRequest request, MutationFlags flags
     private void awaitRegions(Session session, long sequence) {
         try {
             new Poller(mesh.streams(), Objects.requireNonNullElse(mesh.global().timeout(), REGIONS_TIMEOUT))
-                    .await(() -> checkRegions(Regions.status(session), sequence));
+                    .await(() -> checkRegions(ReplicationStatuses.status(session), sequence));
         } catch (RegistryException e) {
             throw RegistryException.precondition(
                     "the access has ended in the primary region, but is not known to have ended in all others: "

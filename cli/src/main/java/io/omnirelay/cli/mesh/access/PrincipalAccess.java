@@ -21,7 +21,7 @@ import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
@@ -110,8 +110,8 @@ final class PrincipalAccess {
                 records.stream().map(Json::indented).map(JsonWriter::raw).toList());
     }
 
-    private void print(Table<Message> table, List<? extends Message> rows) {
-        Table<Message>.Printer printer = table.printer(mesh.streams());
+    private void print(TextTable<Message> table, List<? extends Message> rows) {
+        TextTable<Message>.Printer printer = table.printer(mesh.streams());
         rows.forEach(printer::add);
         printer.finish();
     }

@@ -13,8 +13,8 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.BulkChange;
+import io.omnirelay.cli.mesh.ListOptions;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.RecordList;
 import io.omnirelay.cli.mesh.RevocationReach.Target;
 import io.omnirelay.cli.mesh.TokenIssuer;
 import io.omnirelay.cli.mesh.kinds.Manages;
@@ -50,7 +50,7 @@ public final class TokensCommand {
 
     @Command(description = "Lists tokens in order of id, without their secrets.")
     int list(
-            @Mixin RecordList list,
+            @Mixin ListOptions list,
             @Option(
                             names = "--expiring-within",
                             paramLabel = "TIME",

@@ -15,7 +15,7 @@ import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
-import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.tables.RecordTables;
 import io.omnirelay.cli.ops.audit.AuditVerification;
 import io.omnirelay.cli.ops.audit.AuditWalk;
 import io.omnirelay.cli.output.Details;
@@ -109,7 +109,7 @@ public final class AuditCommand {
                         AuditServiceGrpc.getListAuditHeadsMethod(),
                         toHeadsRequest(request),
                         AuditEntry.class,
-                        Tables.audit(request),
+                        RecordTables.audit(request),
                         flags);
             } else {
                 mesh.list(
@@ -117,7 +117,7 @@ public final class AuditCommand {
                         AuditServiceGrpc.getListAuditMethod(),
                         request,
                         AuditEntry.class,
-                        Tables.audit(request),
+                        RecordTables.audit(request),
                         flags);
             }
         }

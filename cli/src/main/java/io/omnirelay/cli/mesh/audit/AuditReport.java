@@ -5,7 +5,7 @@ import io.omnirelay.cli.ops.audit.AuditVerification.VerificationResult;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.transport.internal.formats.Inline;
 import io.omnirelay.transport.internal.formats.Mapping;
 
@@ -33,7 +33,7 @@ final class AuditReport {
     }
 
     private static void printTable(VerificationResult verification, Streams streams) {
-        Table<NodeHash>.Printer printer = Table.<NodeHash>builder()
+        TextTable<NodeHash>.Printer printer = TextTable.<NodeHash>builder()
                 .text("NODE", NodeHash::node)
                 .number("REVISION", NodeHash::revision)
                 .text("RESULT", nodeHash -> describeComparison(verification, nodeHash))

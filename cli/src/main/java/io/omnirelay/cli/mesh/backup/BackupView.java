@@ -6,7 +6,7 @@ import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupCheck;
 import io.omnirelay.cli.snapshot.BackupFile;
@@ -19,7 +19,7 @@ import java.util.List;
  * cluster. A backup's kind is "full", "more" (incremental) or "unchanged" (no changes since the previous one).
  */
 final class BackupView {
-    private static final Table<BackupFile> FILES = Table.<BackupFile>builder()
+    private static final TextTable<BackupFile> FILES = TextTable.<BackupFile>builder()
             .name("FILE", BackupView::fileName)
             .text("KIND", BackupView::kind)
             .number("REVISION", file -> file.header().getRevision())

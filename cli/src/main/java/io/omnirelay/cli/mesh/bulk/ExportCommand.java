@@ -15,7 +15,7 @@ import io.omnirelay.cli.common.VisibleReads;
 import io.omnirelay.cli.file.MeshFile;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.plan.RecordClient;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.output.FileKind;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.OutputFile;
@@ -109,7 +109,7 @@ public final class ExportCommand implements Callable<Integer> {
                 isPartial = true;
             }
             if (kinds.contains(RecordAdapters.BINDING)) {
-                regions = Regions.list(session).getRegionsList();
+                regions = ReplicationStatuses.list(session).getRegionsList();
             }
             if (mesh.global().readOptions().getLevel() == ReadLevel.READ_LEVEL_LOCAL) {
                 streams.err()

@@ -17,7 +17,7 @@ import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.ops.regions.FailoverRun;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.ops.regions.ReplicationTexts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
         Session primary = sessions.primary();
         RegionState regionState = fetchRegionState(primary);
         Failover lastFailover = regionState.getReplication().getFailover();
-        if (Regions.isInProgress(lastFailover)
+        if (ReplicationStatuses.isInProgress(lastFailover)
                 && lastFailover.getTo().equals(request.getRegion())
                 && !flags.changesNothing()) {
             mesh.textOut().println("The failover to " + lastFailover.getTo() + " is already in progress.");
@@ -75,11 +75,11 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
         Session target = sessions.forRegion(request.getRegion());
         // The status RPC waits for the unreachable old primary, so call it only if the region list already names the
         // target as the primary.
-        if (Regions.list(target, target.settings().deadline())
+        if (ReplicationStatuses.list(target, target.settings().deadline())
                 .getPrimary()
                 .getRegion()
                 .equals(request.getRegion())) {
-            RegionState regionState = Regions.status(target).getOwn();
+            RegionState regionState = ReplicationStatuses.status(target).getOwn();
             if (isPrimary(regionState, request)) {
                 return printAlreadyPrimary(regionState);
             }
@@ -93,10 +93,10 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
      */
     String formerPrimary() {
         Replication replication = fetchRegionState(sessions.primary()).getReplication();
-        if (Regions.isInProgress(replication.getFailover())) {
+        if (ReplicationStatuses.isInProgress(replication.getFailover())) {
             return replication.getFailover().getTo();
         }
-        String primary = Regions.currentEpoch(replication).getRegion();
+        String primary = ReplicationStatuses.currentEpoch(replication).getRegion();
         return replication.getEpochsList().reversed().stream()
                 .map(FailoverEpoch::getRegion)
                 .filter(region -> !region.equals(primary))
@@ -119,7 +119,8 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
     private static boolean isPrimary(RegionState regionState, PromoteRegionRequest request) {
         return regionState.getRole() == RegionRole.REGION_ROLE_PRIMARY
                 && regionState.getRegion().equals(request.getRegion())
-                && !Regions.isInProgress(regionState.getReplication().getFailover());
+                && !ReplicationStatuses.isInProgress(
+                        regionState.getReplication().getFailover());
     }
 
     private int printAlreadyPrimary(RegionState regionState) {
@@ -211,7 +212,8 @@ record RegionPromotion(MeshCommand mesh, RegionSessions sessions, MutationFlags 
                 mesh,
                 response,
                 failover.getTo() + " is the primary, in epoch "
-                        + Regions.currentEpoch(response.getReplication()).getEpoch() + ". "
+                        + ReplicationStatuses.currentEpoch(response.getReplication())
+                                .getEpoch() + ". "
                         + (failover.getForced()
                                 ? "When " + failover.getFrom() + " is back:\nomnirelay mesh replication rejoin "
                                         + failover.getFrom()

@@ -12,7 +12,7 @@ import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.ops.regions.LostChanges;
 import io.omnirelay.cli.ops.regions.RegionJoining;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -65,7 +65,8 @@ final class RegionRejoin {
         // INVALIDATED is the role of a former primary that was replaced by a forced failover.
         if (regionState.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
             mesh.textOut()
-                    .println(regionState.getRegion() + " has " + Regions.formatChangeCount(regionState.getLostRecords())
+                    .println(regionState.getRegion() + " has "
+                            + ReplicationStatuses.formatChangeCount(regionState.getLostRecords())
                             + " that the primary lacks.");
         }
         if (flags.changesNothing()) {
@@ -86,8 +87,8 @@ final class RegionRejoin {
             response = session.call(method, request, flags.options());
         }
         new Poller(mesh.streams(), mesh.global().timeout())
-                .await(() ->
-                        RegionJoining.checkInitialCopy(Regions.status(session).getOwn()));
+                .await(() -> RegionJoining.checkInitialCopy(
+                        ReplicationStatuses.status(session).getOwn()));
         return response;
     }
 
@@ -97,7 +98,7 @@ final class RegionRejoin {
                 : Path.of("lost-" + regionState.getRegion().replace('/', '_') + "-"
                         + FILE_TIMESTAMP.format(Instant.now()) + ".yaml");
         long savedCount = new LostChanges(session).save(file, regionState);
-        output.println("Saved " + Regions.formatChangeCount(savedCount) + " in " + file.toAbsolutePath());
+        output.println("Saved " + ReplicationStatuses.formatChangeCount(savedCount) + " in " + file.toAbsolutePath());
         output.flush();
         if (savedCount < regionState.getLostRecords() && !allowIncomplete) {
             throw RegistryException.precondition(

@@ -11,7 +11,7 @@ import io.omnirelay.cli.common.CurrentMembers;
 import io.omnirelay.cli.common.LocalRegions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.internal.files.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,7 +75,7 @@ final class RegionSessions implements AutoCloseable {
 
     private boolean isReachable(Session session) {
         try {
-            Regions.list(session, probeTimeout());
+            ReplicationStatuses.list(session, probeTimeout());
             return true;
         } catch (RegistryException e) {
             // A non-retryable error is a response, so the region is up.
@@ -89,7 +89,7 @@ final class RegionSessions implements AutoCloseable {
 
     private ListRegionsResponse listRegions(Duration timeout) {
         if (cachedRegionList == null) {
-            cachedRegionList = Regions.list(home, timeout);
+            cachedRegionList = ReplicationStatuses.list(home, timeout);
         }
         return cachedRegionList;
     }
@@ -97,7 +97,7 @@ final class RegionSessions implements AutoCloseable {
     /** Returns true if a region has this name. */
     boolean isRegion(String name) {
         try {
-            cachedRegionList = Regions.list(home);
+            cachedRegionList = ReplicationStatuses.list(home);
             return find(cachedRegionList, name).isPresent();
         } catch (RegistryException e) {
 
@@ -126,7 +126,7 @@ final class RegionSessions implements AutoCloseable {
         ListRegionsResponse regionList = listRegionsToLocate(name);
         // getRegion() is the name of the responding region, and is empty if replication is not set up.
         if (regionList.getRegion().isEmpty()) {
-            throw Regions.notReplicated();
+            throw ReplicationStatuses.notReplicated();
         }
         if (regionList.getRegion().equals(name)) {
             return home;

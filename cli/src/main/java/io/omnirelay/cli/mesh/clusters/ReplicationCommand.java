@@ -27,7 +27,7 @@ import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.RevocationReach;
 import io.omnirelay.cli.ops.regions.LostChanges;
 import io.omnirelay.cli.ops.regions.RegionJoining;
-import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationStatuses;
 import io.omnirelay.cli.ops.regions.ReplicationTexts;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Prose;
@@ -167,7 +167,8 @@ public final class ReplicationCommand {
     int leave(@Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             Session home = sessions.home();
-            String region = Regions.list(home, home.settings().deadline()).getRegion();
+            String region =
+                    ReplicationStatuses.list(home, home.settings().deadline()).getRegion();
             if (!region.isEmpty()) {
                 new RevocationReach(home, mesh.streams()).warnOfSeparation(region);
                 flags.confirm("detach", region, mesh.streams());
@@ -249,16 +250,16 @@ public final class ReplicationCommand {
             }
             GetReplicationStatusResponse status = requireReplicationStatus(sessions.firstReachable());
             mesh.print(status, () -> ReplicationTexts.printStatus(status, mesh.streams()));
-            return Regions.warnings(status).isEmpty() ? 0 : 1;
+            return ReplicationStatuses.warnings(status).isEmpty() ? 0 : 1;
         }
     }
 
     /** Returns the replication status, and throws if the quorum is not part of any replication. */
     static GetReplicationStatusResponse requireReplicationStatus(Session session) {
-        GetReplicationStatusResponse status = Regions.status(session);
+        GetReplicationStatusResponse status = ReplicationStatuses.status(session);
         // getOwn() is the state of the region that responded.
         if (status.getOwn().getRegion().isEmpty()) {
-            throw Regions.notReplicated();
+            throw ReplicationStatuses.notReplicated();
         }
         return status;
     }
@@ -317,7 +318,7 @@ public final class ReplicationCommand {
      * unknown role. Prefers the home region, and falls back to it if there is no candidate.
      */
     private static Session invalidatedRegionSession(RegionSessions sessions) {
-        GetReplicationStatusResponse status = Regions.status(sessions.home());
+        GetReplicationStatusResponse status = ReplicationStatuses.status(sessions.home());
         List<String> candidates = status.getRegionsList().stream()
                 .filter(entry ->
                         !entry.getReachable() || entry.getState().getRole() == RegionRole.REGION_ROLE_INVALIDATED)

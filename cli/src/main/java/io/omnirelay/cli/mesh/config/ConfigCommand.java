@@ -26,7 +26,7 @@ import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
-import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.tables.RecordTables;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
@@ -154,7 +154,7 @@ public final class ConfigCommand {
         return mesh.view(
                 ConfigServiceGrpc.getListConfigHistoryMethod(),
                 Documents.historyRequest(name),
-                response -> Tables.CONFIG_VERSIONS.print(response.getVersionsList(), mesh.streams()));
+                response -> RecordTables.CONFIG_VERSIONS.print(response.getVersionsList(), mesh.streams()));
     }
 
     @Command(description = "Ends a release by making its candidate the current version, for all instances.")
@@ -236,7 +236,7 @@ public final class ConfigCommand {
                         .setLimit(limit)
                         .setSearch(Texts.orEmpty(search))
                         .build(),
-                response -> StatusView.print(response, mesh.streams()));
+                response -> ConfigStatusView.print(response, mesh.streams()));
     }
 
     @Command(

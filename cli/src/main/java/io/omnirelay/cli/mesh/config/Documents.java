@@ -149,7 +149,7 @@ record Documents(MeshCommand mesh, Session session) {
         streams.out().println("config " + record.getName() + ": " + MeshCommand.outcome("changed", result));
         MeshCommand.printRequirements(result, streams);
         if (withRelease && !result.getDryRun() && result.getApprovalId().isEmpty()) {
-            streams.out().println(StatusView.describe(record.getRelease()));
+            streams.out().println(ConfigStatusView.describe(record.getRelease()));
         }
     }
 

@@ -13,7 +13,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.tables.RecordTables;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,7 +137,7 @@ public final class PurgeCommand implements Callable<Integer> {
         streams.out().println("config " + name + ": " + MeshCommand.outcome("purged", response.getResult()));
         MeshCommand.printRequirements(response.getResult(), streams);
         // The content is removed in the background, so this shows the history as it will be.
-        Tables.CONFIG_VERSIONS.print(
+        RecordTables.CONFIG_VERSIONS.print(
                 history.getVersionsList().stream()
                         .map(version -> version.toBuilder()
                                 .setPurged(!version.getDeleted()

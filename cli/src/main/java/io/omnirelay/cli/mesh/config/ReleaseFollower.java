@@ -29,7 +29,8 @@ final class ReleaseFollower {
         this.name = record.getName();
         this.candidate = record.getRelease().getCandidate();
         // The command that has started the release has printed this.
-        this.lastLine = ConfigReleases.isRunning(record.getRelease()) ? StatusView.describe(record.getRelease()) : "";
+        this.lastLine =
+                ConfigReleases.isRunning(record.getRelease()) ? ConfigStatusView.describe(record.getRelease()) : "";
     }
 
     /** @throws RegistryException PRECONDITION_FAILED unless the candidate is promoted */
@@ -48,7 +49,7 @@ final class ReleaseFollower {
                     "Check with config status whether an instance needs a restart to go back. To see who had the candidate, run: omnirelay mesh config history "
                             + ShellWord.quote(name) + " --release " + candidate.getVersion());
         }
-        show(StatusView.describe(ended.get()));
+        show(ConfigStatusView.describe(ended.get()));
     }
 
     /** Returns the release if it has ended. */
@@ -68,7 +69,7 @@ final class ReleaseFollower {
             if (!ConfigReleases.isRunning(status.getRelease())) {
                 return Optional.of(status.getRelease());
             }
-            show((StatusView.describe(status.getRelease()) + " " + status.getReleaseProgress()).strip());
+            show((ConfigStatusView.describe(status.getRelease()) + " " + status.getReleaseProgress()).strip());
         } catch (RegistryException e) {
             if (!e.code().retryable()) {
                 throw e;

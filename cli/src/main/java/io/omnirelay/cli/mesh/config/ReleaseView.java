@@ -11,7 +11,7 @@ import io.meshkit.v1.ConfigVersion;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import java.util.Comparator;
 import java.util.List;
@@ -30,7 +30,7 @@ final class ReleaseView {
                             + Documents.historyHint(name));
         }
         if (streams.headers() && streams.rows() != Streams.Rows.NAMES) {
-            streams.out().println(StatusView.describe(release));
+            streams.out().println(ConfigStatusView.describe(release));
             streams.out()
                     .println(Visible.escapeLine("Started at " + Names.format(version.getUpdatedAt()) + " by "
                             + Texts.actor(version.getUpdatedBy(), version.getUpdatedByName()) + "."));
@@ -60,9 +60,9 @@ final class ReleaseView {
         }
     }
 
-    private static Table<ConfigReleaseInstance> table(ConfigRelease release) {
+    private static TextTable<ConfigReleaseInstance> table(ConfigRelease release) {
         boolean isAborted = release.getState() == ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED;
-        return Table.<ConfigReleaseInstance>builder()
+        return TextTable.<ConfigReleaseInstance>builder()
                 .name("INSTANCE", ConfigReleaseInstance::getName)
                 .text("REGION", ConfigReleaseInstance::getRegion)
                 .important(

@@ -7,7 +7,7 @@ import io.meshkit.v1.StorageUsage;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.doctor.Quantity;
 import io.omnirelay.cli.mesh.MeshCommand;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,7 +31,7 @@ public final class CapacityCommand implements Callable<Integer> {
         }
     }
 
-    private static final Table<Row> TABLE = Table.<Row>builder()
+    private static final TextTable<Row> TABLE = TextTable.<Row>builder()
             .name("RESOURCE", Row::resource)
             .number("USED", row -> row.formatAmount(row.used()))
             .number("LIMIT", row -> row.limit() == 0 ? "" : row.formatAmount(row.limit()))

@@ -9,7 +9,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.transport.json.ProtoJson;
 import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.time.Instant;
@@ -28,7 +28,7 @@ import picocli.CommandLine.ParentCommand;
 public final class DebugCommand {
     private static final long POLL_MS = 1_000;
 
-    private static final Table<DowngradeEvent> EVENTS = Table.<DowngradeEvent>builder()
+    private static final TextTable<DowngradeEvent> EVENTS = TextTable.<DowngradeEvent>builder()
             .number("ID", DowngradeEvent::getId)
             .text(
                     "TIME",
@@ -104,7 +104,7 @@ public final class DebugCommand {
         if (mesh.global().format() != Format.TABLE) {
             events.forEach(event -> mesh.streams().out().println(ProtoJson.printToString(event, Defaults.OMIT)));
         } else if (!events.isEmpty()) {
-            Table<DowngradeEvent>.Printer printer = EVENTS.printer(mesh.streams());
+            TextTable<DowngradeEvent>.Printer printer = EVENTS.printer(mesh.streams());
             events.forEach(printer::add);
             printer.finish();
         }

@@ -13,7 +13,7 @@ import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.output.Json;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -33,7 +33,7 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
 public final class TransportCommand {
-    private static final Table<NegotiatedCalls> CALLS = Table.<NegotiatedCalls>builder()
+    private static final TextTable<NegotiatedCalls> CALLS = TextTable.<NegotiatedCalls>builder()
             .text("ENDPOINT", NegotiatedCalls::getEndpoint)
             .text("TRANSPORT", NegotiatedCalls::getTransport)
             .text("ENCODING", NegotiatedCalls::getEncoding)
@@ -61,7 +61,7 @@ public final class TransportCommand {
     }
 
     private void printTable(GetTransportStatsResponse stats) {
-        Table<NegotiatedCalls>.Printer printer = CALLS.printer(mesh.streams());
+        TextTable<NegotiatedCalls>.Printer printer = CALLS.printer(mesh.streams());
         stats.getNegotiatedList().forEach(printer::add);
         printer.finish();
         PrintStream out = mesh.streams().out();

@@ -2,7 +2,7 @@ package io.omnirelay.cli.mesh.kinds;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ public abstract class RecordDescriptor<E extends Message> {
     /** One of the arguments that identify a record. The record's name is their values, joined by a slash. */
     public record Key(String field, String label, String help) {}
 
-    final Table.Builder<E> columns = Table.builder();
+    final TextTable.Builder<E> columns = TextTable.builder();
 
     private final List<Key> keys = new ArrayList<>();
     private final Map<String, Verb> verbs = new LinkedHashMap<>();
@@ -102,8 +102,8 @@ public abstract class RecordDescriptor<E extends Message> {
     }
 
     @SuppressWarnings("unchecked") // The commands pass it only records of this kind.
-    public final Table<Message> table() {
-        return (Table<Message>) columns.build();
+    public final TextTable<Message> table() {
+        return (TextTable<Message>) columns.build();
     }
 
     /** Returns true if the fields can also be read from a file. */

@@ -4,7 +4,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import io.meshkit.v1.RegistryRecord;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -81,7 +81,7 @@ public enum RecordGroup {
         };
     }
 
-    public Table<Message> table() {
+    public TextTable<Message> table() {
         return descriptor().table();
     }
 

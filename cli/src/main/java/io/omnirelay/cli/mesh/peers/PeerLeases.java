@@ -13,7 +13,7 @@ import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Names;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -33,7 +33,7 @@ final class PeerLeases {
     /** A peer and the status of its lease, which is the empty message if it has no lease. */
     private record Row(Peer peer, LeaseStatus lease) {}
 
-    private static final Table<Row> TABLE = Table.<Row>builder()
+    private static final TextTable<Row> TABLE = TextTable.<Row>builder()
             .text("ID", row -> row.peer().getId())
             .state("STATUS", row -> Names.format(row.peer().getStatus()))
             .text(
@@ -65,7 +65,7 @@ final class PeerLeases {
                     .list(PeerServiceGrpc.getListPeersMethod(), request, Peer.class)
                     .limit(flags.limit)
                     .iterator();
-            Table<Row>.Printer printer = TABLE.printer(mesh.streams());
+            TextTable<Row>.Printer printer = TABLE.printer(mesh.streams());
             List<Peer> batch = new ArrayList<>();
             while (peers.hasNext() && !mesh.streams().out().checkError()) {
                 batch.add(peers.next());
@@ -79,7 +79,7 @@ final class PeerLeases {
         return 0;
     }
 
-    private static void printBatch(Session session, List<Peer> peers, Table<Row>.Printer printer) {
+    private static void printBatch(Session session, List<Peer> peers, TextTable<Row>.Printer printer) {
         Map<Long, LeaseStatus> statuses = new HashMap<>();
         List<Long> ids = peers.stream()
                 .filter(Peer::hasLease)

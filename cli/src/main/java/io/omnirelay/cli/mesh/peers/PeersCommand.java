@@ -22,10 +22,10 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.BulkChange;
+import io.omnirelay.cli.mesh.ListOptions;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.RecordFields;
-import io.omnirelay.cli.mesh.RecordList;
 import io.omnirelay.cli.mesh.Removals;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
@@ -66,7 +66,7 @@ public final class PeersCommand {
 
     @Command(description = "Lists peers in order of id.")
     int list(
-            @Mixin RecordList list,
+            @Mixin ListOptions list,
             @Option(
                             names = "--leases",
                             description = "Also show the remaining time of each lease, as tracked by the leader.")

@@ -11,7 +11,7 @@ import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.SortFlag;
-import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.tables.RecordTables;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,7 +47,7 @@ public final class VersionsCommand {
                         .setClusterId(Texts.orEmpty(cluster))
                         .build(),
                 PeerVersions.class,
-                Tables.VERSIONS,
+                RecordTables.VERSIONS,
                 flags);
     }
 

@@ -12,16 +12,16 @@ import io.meshkit.v1.WatchRequest;
 import io.meshkit.v1.WatchStart;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.ListFlags;
+import io.omnirelay.cli.mesh.ListOptions;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.RecordList;
 import io.omnirelay.cli.mesh.RecordName;
 import io.omnirelay.cli.mesh.RecordVerb;
 import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.WatchRun;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.mesh.kinds.Verb;
-import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.tables.RecordTables;
 import io.omnirelay.cli.mesh.watch.EventView;
 import io.omnirelay.cli.mesh.watch.LineView;
 import io.omnirelay.cli.mesh.watch.WatchView;
@@ -100,7 +100,7 @@ public final class SharedVerbs {
     }
 
     @Command
-    static int list(@Mixin RecordList list) {
+    static int list(@Mixin ListOptions list) {
         return list.run();
     }
 
@@ -158,7 +158,7 @@ public final class SharedVerbs {
                             AuditServiceGrpc.getListAuditMethod(),
                             request,
                             AuditEntry.class,
-                            Tables.audit(request),
+                            RecordTables.audit(request),
                             flags);
         }
         return 0;

@@ -17,9 +17,9 @@ import io.meshkit.v1.Service;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.ListOptions;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
-import io.omnirelay.cli.mesh.RecordList;
 import io.omnirelay.cli.mesh.RecordWrite;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
@@ -135,7 +135,7 @@ public final class ServicesCommand {
             description = "Lists the services in order of name, including peer roles that have no service record.",
             footer = {"", "For scripts, -o json, yaml and name list only the records; services status has all services."
             })
-    int list(@Mixin RecordList list) {
+    int list(@Mixin ListOptions list) {
         var method = DiscoveryServiceGrpc.getListServicesMethod();
         ListServicesRequest request = (ListServicesRequest) list.request();
         // Implicit services appear only in the plain table. They have no labels, so a selector excludes them too.

@@ -10,7 +10,7 @@ import io.omnirelay.cli.mesh.watch.AbstractWatchView;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * progress bar, and a final summary.
  */
 final class PlanView extends AbstractWatchView {
-    private final Table<RebalanceMove>.Printer printer;
+    private final TextTable<RebalanceMove>.Printer printer;
     private final Progress progress;
     private final Set<String> reportedShardIds = new HashSet<>();
     private @Nullable RebalancePlan plan;

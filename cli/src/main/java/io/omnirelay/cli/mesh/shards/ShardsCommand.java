@@ -24,7 +24,7 @@ import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
-import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.tables.RecordTables;
 import io.omnirelay.cli.output.Names;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +108,7 @@ public final class ShardsCommand {
                         .setOwnerNodeId(Texts.orEmpty(owner))
                         .build(),
                 ShardDiff.class,
-                Tables.DIFFS,
+                RecordTables.DIFFS,
                 flags);
     }
 
@@ -122,7 +122,7 @@ public final class ShardsCommand {
                         .setShardId(id.shard)
                         .build(),
                 ShardHistory.class,
-                Tables.HISTORY,
+                RecordTables.HISTORY,
                 flags);
     }
 

@@ -7,7 +7,7 @@ import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.mesh.tables.RebalanceTexts;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 final class SimulationView {
     private static final Pattern NODE_PATTERN = Pattern.compile("([^=@/]+)(?:=([0-9.]+))?(?:@([^/]*)(?:/(.*))?)?");
 
-    private static final Table<SimulatedAssignment> ASSIGNMENTS = Table.<SimulatedAssignment>builder()
+    private static final TextTable<SimulatedAssignment> ASSIGNMENTS = TextTable.<SimulatedAssignment>builder()
             .name("NAMESPACE", SimulatedAssignment::getNamespace)
             .name("SHARD", SimulatedAssignment::getShardId)
             .text("OWNER", SimulatedAssignment::getCurrentOwnerNodeId)

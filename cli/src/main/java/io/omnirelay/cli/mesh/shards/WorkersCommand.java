@@ -17,7 +17,7 @@ import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Names;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ import picocli.CommandLine.ParentCommand;
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
 public final class WorkersCommand {
-    private static final Table<ShardClaimOutcome> OUTCOMES = Table.<ShardClaimOutcome>builder()
+    private static final TextTable<ShardClaimOutcome> OUTCOMES = TextTable.<ShardClaimOutcome>builder()
             .name("SHARD", ShardClaimOutcome::getShardId)
             .state("OUTCOME", outcome -> Names.format(outcome.getKind()))
             .number("EPOCH", ShardClaimOutcome::getEpoch)

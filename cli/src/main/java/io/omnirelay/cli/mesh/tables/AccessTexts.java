@@ -10,7 +10,7 @@ import io.omnirelay.cli.input.OptionValues;
 import io.omnirelay.cli.output.Details;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
@@ -24,7 +24,7 @@ public final class AccessTexts {
     private static final String SCOPE_PREFIX = "mesh.";
 
     /** The caller's effective permissions, each with the binding that grants it. */
-    private static final Table<HeldRight> RIGHTS = Table.<HeldRight>builder()
+    private static final TextTable<HeldRight> RIGHTS = TextTable.<HeldRight>builder()
             .text("MAY", right -> format(right.getScope(), right.getVerbsList()))
             .text("ONLY", AccessTexts::describeRestrictions)
             .text("UNTIL", right -> Names.format(right.getExpiresAt()))
@@ -45,7 +45,7 @@ public final class AccessTexts {
                 streams);
         if (identity.getRightsCount() > 0) {
             streams.out().println();
-            Table<HeldRight>.Printer printer = RIGHTS.printer(streams);
+            TextTable<HeldRight>.Printer printer = RIGHTS.printer(streams);
             identity.getRightsList().forEach(printer::add);
             printer.finish();
         }

@@ -5,7 +5,7 @@ import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.Revocation;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.cli.output.Names;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.StringJoiner;
 import java.util.function.LongSupplier;
 
@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * issued certificates, their revocations, and the policies that limit issuing.
  */
 public final class BootstrapTexts {
-    public static final Table<Revocation> REVOCATIONS = Table.<Revocation>builder()
+    public static final TextTable<Revocation> REVOCATIONS = TextTable.<Revocation>builder()
             .text("REVOKED", Revocation::getId)
             .text("WHEN", revocation -> Names.format(revocation.getRevokedAt()))
             .text("KEPT-UNTIL", revocation -> Names.format(revocation.getExpiresAt()))
@@ -28,8 +28,8 @@ public final class BootstrapTexts {
      *
      * @param nowMs supplies the registry's time in Unix ms, to detect expiry
      */
-    public static Table<JoinToken> tokens(LongSupplier nowMs) {
-        return Table.<JoinToken>builder()
+    public static TextTable<JoinToken> tokens(LongSupplier nowMs) {
+        return TextTable.<JoinToken>builder()
                 .text("ID", JoinToken::getId)
                 .text("SPIFFE-ID", JoinToken::getSpiffeId)
                 .text("ROLE", JoinToken::getRole)
@@ -48,8 +48,8 @@ public final class BootstrapTexts {
      *
      * @param nowMs supplies the registry's time in Unix ms, to detect expiry
      */
-    public static Table<WorkloadCertificate> certificates(LongSupplier nowMs) {
-        return Table.<WorkloadCertificate>builder()
+    public static TextTable<WorkloadCertificate> certificates(LongSupplier nowMs) {
+        return TextTable.<WorkloadCertificate>builder()
                 .text("SERIAL", WorkloadCertificate::getSerial)
                 .text("SPIFFE-ID", WorkloadCertificate::getSpiffeId)
                 .text("ROLE", WorkloadCertificate::getRole)

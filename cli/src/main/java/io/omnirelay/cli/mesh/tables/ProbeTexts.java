@@ -8,7 +8,7 @@ import io.meshkit.v1.ProbeState;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -16,7 +16,7 @@ import java.util.List;
 
 /** Prints the results of health probes as a table, JSON or YAML, and derives the exit code from them. */
 public final class ProbeTexts {
-    private static final Table<ProbeResult> RESULTS = Table.<ProbeResult>builder()
+    private static final TextTable<ProbeResult> RESULTS = TextTable.<ProbeResult>builder()
             .name("PROBE", ProbeResult::getProbe)
             .important("SOURCE", ProbeResult::getSource)
             .state("STATE", ProbeTexts::state)

@@ -7,7 +7,7 @@ import io.meshkit.v1.RebalanceStatus;
 import io.meshkit.v1.SimulatedLoad;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
  */
 public final class RebalanceTexts {
 
-    public static final Table<RebalanceStatus> STATUSES = Table.<RebalanceStatus>builder()
+    public static final TextTable<RebalanceStatus> STATUSES = TextTable.<RebalanceStatus>builder()
             .name("NAMESPACE", RebalanceStatus::getNamespace)
             .state("STATE", status -> camelCase(Names.format(status.getState())))
             .number("SHARDS", RebalanceStatus::getShards)
@@ -34,7 +34,7 @@ public final class RebalanceTexts {
                             + (status.hasOldestRelease() ? "; " + describe(status.getOldestRelease()) : ""))
             .build();
 
-    public static final Table<RebalanceMove> MOVES = Table.<RebalanceMove>builder()
+    public static final TextTable<RebalanceMove> MOVES = TextTable.<RebalanceMove>builder()
             .name("SHARD", RebalanceMove::getShardId)
             .important("FROM", RebalanceMove::getFromNodeId)
             .important("TO", RebalanceMove::getToNodeId)
@@ -43,7 +43,7 @@ public final class RebalanceTexts {
             .text("SCORES", RebalanceTexts::formatScores)
             .build();
 
-    public static final Table<SimulatedLoad> LOADS = Table.<SimulatedLoad>builder()
+    public static final TextTable<SimulatedLoad> LOADS = TextTable.<SimulatedLoad>builder()
             .text("NODE", SimulatedLoad::getNodeId)
             .number("SHARDS", SimulatedLoad::getCurrentShards)
             .number("PROPOSED", SimulatedLoad::getProposedShards)

@@ -8,7 +8,7 @@ import io.meshkit.v1.ServiceFinding;
 import io.meshkit.v1.ServiceStatus;
 import io.omnirelay.cli.output.Prose;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import java.time.Instant;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class ServiceTexts {
     public static final String CLUSTER_HELP =
             "Exclude the peers of other clusters; peers without a cluster stay. Repeatable.";
 
-    private static final Table<ServiceStatus> STATUS = Table.<ServiceStatus>builder()
+    private static final TextTable<ServiceStatus> STATUS = TextTable.<ServiceStatus>builder()
             .name("NAME", ServiceStatus::getName)
             .text("FROM", status -> status.getHasRecord() ? "record" : "role")
             .number("PEERS", ServiceStatus::getPeers)
@@ -35,7 +35,7 @@ public final class ServiceTexts {
             .state("STATE", status -> status.getSummary().getState())
             .build();
 
-    private static final Table<ServiceEndpoint> ENDPOINTS = Table.<ServiceEndpoint>builder()
+    private static final TextTable<ServiceEndpoint> ENDPOINTS = TextTable.<ServiceEndpoint>builder()
             .name("PEER", ServiceEndpoint::getPeerId)
             .important("ADDRESS", ServiceEndpoint::getAddress)
             .important(

@@ -6,7 +6,7 @@ import io.meshkit.v1.WatchEvent;
 import io.meshkit.v1.WatchResponse;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.Locale;
 
 /**
@@ -17,7 +17,7 @@ public final class EventView extends AbstractWatchView {
     private record Row(long revision, WatchChange change, String event, String kind, String name) {}
 
     /** The columns. The VERB column shows the RPC that made the change. */
-    private static final Table<Row> TABLE = Table.<Row>builder()
+    private static final TextTable<Row> TABLE = TextTable.<Row>builder()
             .number("REVISION", Row::revision)
             .important("EVENT", Row::event)
             .important("KIND", Row::kind)
@@ -31,7 +31,7 @@ public final class EventView extends AbstractWatchView {
             .prose("REASON", row -> row.change().getReason())
             .build();
 
-    private final Table<Row>.Printer printer;
+    private final TextTable<Row>.Printer printer;
 
     public EventView(Streams streams) {
         super(streams);

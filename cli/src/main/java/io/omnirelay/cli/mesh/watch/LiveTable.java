@@ -12,7 +12,7 @@ import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Screen;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Streams.Rows;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.output.Window;
 import java.io.ByteArrayOutputStream;
@@ -36,7 +36,7 @@ public final class LiveTable implements WatchView {
 
     private final Streams streams;
     private final RecordGroup group;
-    private final Table<Message> layout;
+    private final TextTable<Message> layout;
     private final Screen screen;
     private TreeMap<String, Message> records = new TreeMap<>();
     private TreeMap<String, Message> pendingRecords = new TreeMap<>();
@@ -166,7 +166,7 @@ public final class LiveTable implements WatchView {
             int width = streams.rows() == Rows.WIDE
                     ? Integer.MAX_VALUE
                     : screen.size().columns();
-            Table<Message>.Printer printer = layout.printer(streams.withOut(out), width);
+            TextTable<Message>.Printer printer = layout.printer(streams.withOut(out), width);
             records.values().stream().limit(visibleRows()).forEach(printer::add);
             printer.begin();
             return printer.omittedColumns();

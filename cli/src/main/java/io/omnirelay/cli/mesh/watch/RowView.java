@@ -7,7 +7,7 @@ import io.meshkit.v1.WatchResponse;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import java.util.function.Function;
 
 /** Prints {@code list --watch} when the output is not a terminal: a table row per initial record and per change. */
@@ -15,7 +15,7 @@ public final class RowView extends AbstractWatchView {
     private record Row(String event, Message record) {}
 
     private final Function<RegistryRecord, Message> unwrap;
-    private final Table<Row>.Printer printer;
+    private final TextTable<Row>.Printer printer;
 
     public RowView(Streams streams, RecordGroup group) {
         super(streams);

@@ -1,7 +1,7 @@
 package io.omnirelay.cli.ops.members;
 
 import io.meshkit.v1.QuorumMember;
-import io.omnirelay.cli.doctor.Check;
+import io.omnirelay.cli.doctor.DoctorCheck;
 import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.ops.CommandHint;
 import io.omnirelay.cli.ops.members.QuorumView.NodeStatus;
@@ -53,7 +53,7 @@ public record LostMembers(List<String> nodes, boolean isMajorityLost) {
         String observation = String.join(", ", nodes) + (nodes.size() == 1 ? " has lost its" : " have lost their")
                 + " data, and the remaining members do not form a majority";
         return isMajorityLost
-                ? Optional.of(Check.MAJORITY
+                ? Optional.of(DoctorCheck.MAJORITY
                         .warning("quorum", observation, REBUILD_HINT)
                         .withCommand(RECOVER_COMMAND))
                 : Optional.empty();

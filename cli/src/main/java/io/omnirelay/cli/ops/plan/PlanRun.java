@@ -108,7 +108,7 @@ public final class PlanRun {
             return group;
         }
         Set<Step> reported = Collections.newSetFromMap(new IdentityHashMap<>());
-        InFlight calls = new InFlight();
+        OrderedCalls calls = new OrderedCalls();
         CreationBatch batch = new CreationBatch();
         for (Step step : group) {
             calls.awaitFewerThan(concurrency / CreationBatch.SIZE);
@@ -155,14 +155,14 @@ public final class PlanRun {
 
     /** @param refused if set, receives the steps that may have failed only because they arrived out of order */
     private void send(List<Step> steps, int limit, String idSuffix, @Nullable List<Step> refused) {
-        InFlight calls = new InFlight();
+        OrderedCalls calls = new OrderedCalls();
         for (Step step : steps) {
             Change change = step.change();
             if (step.isFollowUp() && (failed.contains(change.reference()) || finished.contains(change.reference()))) {
                 continue;
             }
             List<Message> requests = step.requests();
-            calls.awaitFewerThan(requests.isEmpty() ? limit : InFlight.limit(requests.getFirst(), limit));
+            calls.awaitFewerThan(requests.isEmpty() ? limit : OrderedCalls.limit(requests.getFirst(), limit));
             if (endedEarly()) {
                 break;
             }

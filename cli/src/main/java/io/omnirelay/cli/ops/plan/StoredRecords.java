@@ -36,7 +36,7 @@ final class StoredRecords {
                         found.put(name, spool.keep(record));
                     }
                 });
-        InFlight calls = new InFlight();
+        OrderedCalls calls = new OrderedCalls();
         for (String name : isComplete ? Set.<String>of() : names) {
             if (found.containsKey(name)) {
                 continue;

@@ -106,7 +106,7 @@ public final class FailoverRun {
     }
 
     private boolean hasEnded() {
-        return latestResponse.hasReplication() && !Regions.isInProgress(failover());
+        return latestResponse.hasReplication() && !ReplicationStatuses.isInProgress(failover());
     }
 
     private ReplicationMutationResponse await() {
@@ -143,7 +143,9 @@ public final class FailoverRun {
         GetReplicationStatusResponse status = status();
         // Checks the state of the region that responded, and then the target's state as that region reports it.
         updateProgress(status.getOwn().getReplication());
-        updateProgress(Regions.statusOf(status, request.getRegion()).getState().getReplication());
+        updateProgress(ReplicationStatuses.statusOf(status, request.getRegion())
+                .getState()
+                .getReplication());
         if (!latestResponse.hasReplication()) {
             send();
         }
@@ -151,13 +153,13 @@ public final class FailoverRun {
 
     private GetReplicationStatusResponse status() {
         try {
-            return Regions.status(session);
+            return ReplicationStatuses.status(session);
         } catch (RegistryException e) {
             if (!e.code().retryable()) {
                 throw e;
             }
             try {
-                return Regions.status(sessionFactory.apply(request.getRegion()));
+                return ReplicationStatuses.status(sessionFactory.apply(request.getRegion()));
             } catch (RegistryException targetError) {
                 // A token may be valid in one region only, so the target's error says nothing about the failover.
                 e.addSuppressed(targetError);
@@ -174,13 +176,15 @@ public final class FailoverRun {
         }
         if (!reportedFailover.getId().equals(failoverId)) {
             if (latestResponse.hasReplication()
-                    && Regions.currentEpoch(reportedState).getEpoch()
-                            > Regions.currentEpoch(latestResponse.getReplication())
+                    && ReplicationStatuses.currentEpoch(reportedState).getEpoch()
+                            > ReplicationStatuses.currentEpoch(latestResponse.getReplication())
                                     .getEpoch()) {
                 throw RegistryException.precondition(
                         "another failover has happened since this one started; "
-                                + Regions.currentEpoch(reportedState).getRegion() + " is the primary in epoch "
-                                + Regions.currentEpoch(reportedState).getEpoch(),
+                                + ReplicationStatuses.currentEpoch(reportedState)
+                                        .getRegion() + " is the primary in epoch "
+                                + ReplicationStatuses.currentEpoch(reportedState)
+                                        .getEpoch(),
                         "To see both failovers, run: omnirelay mesh audit list --kind replication");
             }
             return;

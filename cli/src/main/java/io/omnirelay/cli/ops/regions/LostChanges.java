@@ -12,7 +12,7 @@ import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.StreamedDocument;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.transport.internal.formats.YamlWriter;
 import io.omnirelay.transport.json.ProtoJson.Defaults;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public record LostChanges(Session session) {
     private record Row(AuditEntry entry, RecordChange change) {}
 
     // The "important" columns take precedence on a narrow terminal. VERB is the name of the RPC.
-    private static final Table<Row> TABLE = Table.<Row>builder()
+    private static final TextTable<Row> TABLE = TextTable.<Row>builder()
             .important("TIME", row -> Names.format(row.entry().getTime()))
             .important("VERB", row -> row.entry().getVerb())
             .important("KIND", row -> row.change().getKind())
@@ -59,7 +59,7 @@ public record LostChanges(Session session) {
     }
 
     public void print(Streams streams) {
-        Table<Row>.Printer printer = TABLE.printer(streams);
+        TextTable<Row>.Printer printer = TABLE.printer(streams);
         for (Iterator<AuditEntry> iterator = entries();
                 iterator.hasNext() && !streams.out().checkError(); ) {
             AuditEntry entry = iterator.next();

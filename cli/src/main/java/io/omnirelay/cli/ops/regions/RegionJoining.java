@@ -41,7 +41,7 @@ public final class RegionJoining {
 
     public ReplicationMutationResponse start(String name, ReplicationScope scope, MutationOptions options) {
         // getOwn() is the replication state of the quorum that was queried.
-        Region region = buildRegion(name, Regions.status(primary).getOwn(), primary);
+        Region region = buildRegion(name, ReplicationStatuses.status(primary).getOwn(), primary);
         return primary.call(
                 ReplicationServiceGrpc.getStartReplicationMethod(),
                 StartReplicationRequest.newBuilder()
@@ -60,8 +60,8 @@ public final class RegionJoining {
      */
     public ReplicationMutationResponse add(
             String name, Session followerSession, boolean replace, MutationOptions options) {
-        RegionState followerState = Regions.status(followerSession).getOwn();
-        RegionState primaryState = Regions.status(primary).getOwn();
+        RegionState followerState = ReplicationStatuses.status(followerSession).getOwn();
+        RegionState primaryState = ReplicationStatuses.status(primary).getOwn();
         requireJoinable(name, primaryState, followerState);
 
         var method = ReplicationServiceGrpc.getAddRegionMethod();
@@ -113,7 +113,7 @@ public final class RegionJoining {
             throw RegistryException.precondition(
                     "the quorum to add is already the region " + followerState.getRegion()
                             + " of another replication group, whose primary is "
-                            + Regions.currentEpoch(followerState.getReplication())
+                            + ReplicationStatuses.currentEpoch(followerState.getReplication())
                                     .getRegion(),
                     "A quorum can belong to only one replication group. First run, with that quorum's context:"
                             + " omnirelay mesh replication leave");
@@ -155,10 +155,11 @@ public final class RegionJoining {
     public void awaitContact(String name, Session followerSession, Duration unreachableTimeout) {
         lastContactNanos = System.nanoTime();
         new Poller(streams, NO_TIMEOUT).await(() -> {
-            GetReplicationStatusResponse followerStatus = Regions.status(followerSession);
-            String primaryName = Regions.currentEpoch(followerStatus.getOwn().getReplication())
+            GetReplicationStatusResponse followerStatus = ReplicationStatuses.status(followerSession);
+            String primaryName = ReplicationStatuses.currentEpoch(
+                            followerStatus.getOwn().getReplication())
                     .getRegion();
-            RegionStatus linkToPrimary = Regions.statusOf(followerStatus, primaryName);
+            RegionStatus linkToPrimary = ReplicationStatuses.statusOf(followerStatus, primaryName);
             if (!linkToPrimary.getReachable()) {
                 return unreachable(name, primaryName, linkToPrimary.getProblem(), unreachableTimeout);
             }
@@ -167,7 +168,7 @@ public final class RegionJoining {
                 lastContactNanos = System.nanoTime();
                 return copyProgress;
             }
-            RegionStatus linkToFollower = Regions.statusOf(Regions.status(primary), name);
+            RegionStatus linkToFollower = ReplicationStatuses.statusOf(ReplicationStatuses.status(primary), name);
             return linkToFollower.getReachable()
                     ? Optional.empty()
                     : unreachable(primaryName, name, linkToFollower.getProblem(), unreachableTimeout);

@@ -15,7 +15,7 @@ import io.omnirelay.cli.ops.CommandHint;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Prose;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import java.io.PrintStream;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 public final class ReplicationTexts {
     // BEHIND counts records and LAG is a time. SILENT is how long the region has been unreachable.
-    private static final Table<RegionStatus> REGIONS = Table.<RegionStatus>builder()
+    private static final TextTable<RegionStatus> REGIONS = TextTable.<RegionStatus>builder()
             .name("REGION", RegionStatus::getRegion)
             .state("ROLE", region -> Names.format(region.getState().getRole()))
             .state("LINK", region -> region.getReachable() ? "up" : "down")
@@ -40,7 +40,7 @@ public final class ReplicationTexts {
             .text("TRANSPORT", RegionStatus::getTransport)
             .build();
 
-    private static final Table<RegionComparison> COMPARISONS = Table.<RegionComparison>builder()
+    private static final TextTable<RegionComparison> COMPARISONS = TextTable.<RegionComparison>builder()
             .name("REGION", RegionComparison::getRegion)
             .state(
                     "RESULT",
@@ -71,7 +71,7 @@ public final class ReplicationTexts {
                     "",
                     streams.out());
         }
-        Regions.warnings(status).forEach(warning -> warn(warning, streams.out()));
+        ReplicationStatuses.warnings(status).forEach(warning -> warn(warning, streams.out()));
     }
 
     /** Prints a warning, with any suggested command on its own line so that it can be copied. */
@@ -80,7 +80,7 @@ public final class ReplicationTexts {
     }
 
     public static String summary(Replication replication) {
-        FailoverEpoch epoch = Regions.currentEpoch(replication);
+        FailoverEpoch epoch = ReplicationStatuses.currentEpoch(replication);
         ReplicationScope scope = replication.getScope();
         return epoch.getRegion() + " is the primary of "
                 + (scope.getKindsCount() == 0 ? "all kinds" : String.join(", ", scope.getKindsList()))

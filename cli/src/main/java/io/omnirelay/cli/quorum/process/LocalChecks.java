@@ -3,13 +3,13 @@ package io.omnirelay.cli.quorum.process;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.CheckSettingsResponse;
 import io.omnirelay.cli.doctor.CertificateFiles;
-import io.omnirelay.cli.doctor.Check;
-import io.omnirelay.cli.doctor.DiskProbe;
+import io.omnirelay.cli.doctor.DiskMeasurement;
+import io.omnirelay.cli.doctor.DoctorCheck;
+import io.omnirelay.cli.doctor.EffectiveSettings;
 import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.doctor.MachineChecks;
 import io.omnirelay.cli.doctor.MachineProbe;
 import io.omnirelay.cli.doctor.ServerCheckFindings;
-import io.omnirelay.cli.doctor.Settings;
 import io.omnirelay.cli.installation.Installation;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
@@ -37,15 +37,15 @@ public final class LocalChecks {
     private static final long MIN_FREE_BYTES_DEFAULT = 512L << 20;
     private static final long ELECTION_TIMEOUT_DEFAULT_MS = 1_000;
 
-    private static final List<Check> HOST_ONLY_CHECKS = List.of(
-            Check.FILE_SYSTEM,
-            Check.DISK_FILES,
-            Check.DISK_SPEED,
-            Check.MEMORY,
-            Check.SWAP,
-            Check.OPEN_FILES,
-            Check.TLS,
-            Check.SETTINGS);
+    private static final List<DoctorCheck> HOST_ONLY_CHECKS = List.of(
+            DoctorCheck.FILE_SYSTEM,
+            DoctorCheck.DISK_FILES,
+            DoctorCheck.DISK_SPEED,
+            DoctorCheck.MEMORY,
+            DoctorCheck.SWAP,
+            DoctorCheck.OPEN_FILES,
+            DoctorCheck.TLS,
+            DoctorCheck.SETTINGS);
 
     private final Layout layout;
     private final Map<String, String> environment;
@@ -62,7 +62,7 @@ public final class LocalChecks {
     private record NodeConfig(
             String node, @Nullable ProcessHandle process, Map<String, String> settings, List<Finding> findings) {
         long number(String key, long defaultValue) {
-            return Settings.numberOrDefault(settings, key, defaultValue);
+            return EffectiveSettings.numberOrDefault(settings, key, defaultValue);
         }
     }
 
@@ -127,7 +127,7 @@ public final class LocalChecks {
         if (node.settings().isEmpty()) {
             return;
         }
-        findings.addAll(Settings.check(node.node(), node.settings()));
+        findings.addAll(EffectiveSettings.check(node.node(), node.settings()));
         if (node.process() != null) {
             findings.addAll(
                     MachineProbe.probeProcess(node.node(), node.process().pid(), node.settings()));
@@ -140,8 +140,8 @@ public final class LocalChecks {
         List<Integer> usedPorts = Ports.portsInUse(spec);
         findings.add(
                 usedPorts.isEmpty()
-                        ? Check.PORTS.ok(node.node(), "its ports are free")
-                        : Check.PORTS
+                        ? DoctorCheck.PORTS.ok(node.node(), "its ports are free")
+                        : DoctorCheck.PORTS
                                 .warning(
                                         node.node(),
                                         "another program is using port "
@@ -168,7 +168,7 @@ public final class LocalChecks {
     /** Probes each disk once, however many nodes have their data on it. */
     private void checkDisks(List<NodeConfig> nodes) throws IOException {
         if (nodes.isEmpty()) {
-            findings.addAll(new DiskProbe(
+            findings.addAll(new DiskMeasurement(
                             layout.directory().toString(),
                             layout.directory(),
                             MIN_FREE_BYTES_DEFAULT,
@@ -185,7 +185,7 @@ public final class LocalChecks {
                     .add(node);
         }
         for (List<NodeConfig> nodesOnDisk : disks.values()) {
-            findings.addAll(new DiskProbe(
+            findings.addAll(new DiskMeasurement(
                             nodesOnDisk.stream().map(NodeConfig::node).collect(Collectors.joining(", ")),
                             dataDirectory(nodesOnDisk.get(0)),
                             nodesOnDisk.stream()
@@ -224,7 +224,8 @@ public final class LocalChecks {
                     : ServerCheckProcess.of(file, process, environment).check();
             return new NodeConfig(node, process, check.getSettingsMap(), ServerCheckFindings.of(node, file, check));
         } catch (IOException e) {
-            Finding failure = Check.SETTINGS.unknown(node, "its configuration could not be read: " + e.getMessage());
+            Finding failure =
+                    DoctorCheck.SETTINGS.unknown(node, "its configuration could not be read: " + e.getMessage());
             return new NodeConfig(node, process, Map.of(), List.of(failure));
         }
     }

@@ -1,8 +1,8 @@
 package io.omnirelay.cli.quorum.process;
 
 import io.meshkit.v1.CheckSettingsResponse;
+import io.omnirelay.cli.doctor.EffectiveSettings;
 import io.omnirelay.cli.doctor.MachineProbe;
-import io.omnirelay.cli.doctor.Settings;
 import io.omnirelay.cli.installation.Installation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ record ServerCheckProcess(List<String> arguments, Map<String, String> environmen
         }
         Result check = run("--check");
         return parse(check.exitCode(), check.output())
-                .putAllSettings(Settings.parse(settings.output()))
+                .putAllSettings(EffectiveSettings.parse(settings.output()))
                 .build();
     }
 

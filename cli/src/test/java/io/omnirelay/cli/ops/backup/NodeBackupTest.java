@@ -13,7 +13,7 @@ import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
 import io.omnirelay.internal.backup.BackupWriter;
 import io.omnirelay.internal.secrets.Sha256;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ class NodeBackupTest {
             if (!data.isEmpty()) {
                 stream.onNext(SaveBackupResponse.newBuilder().setData(data).build());
             }
-            stream.onError(Errors.toGrpc(RegistryException.of(ErrorCode.NO_QUORUM, "the node is stopping", "")));
+            stream.onError(GrpcErrors.toGrpc(RegistryException.of(ErrorCode.NO_QUORUM, "the node is stopping", "")));
         };
     }
 
@@ -101,7 +101,7 @@ class NodeBackupTest {
                             .setData(file.substring(0, 20))
                             .build());
                     stream.onError(
-                            Errors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "the token has expired", "")));
+                            GrpcErrors.toGrpc(RegistryException.of(ErrorCode.FORBIDDEN, "the token has expired", "")));
                 })
                 .onStream("SaveBackup", ending(file));
 

@@ -40,7 +40,7 @@ final class AutoTransport implements NodeTransport {
     private final Http3Channel http3;
     private final Http2Fallback http2;
     private final TransportCounts counts;
-    private final DowngradeLog log;
+    private final RecentDowngrades log;
     private final Scheduler scheduler;
 
     private final List<Consumer<Route>> waitingAttempts = new ArrayList<>();
@@ -65,7 +65,7 @@ final class AutoTransport implements NodeTransport {
     private boolean closed;
 
     /** Creates the HTTP/3 channel. Throws the same exceptions as {@link NodeChannels#channel}. */
-    AutoTransport(NodeChannels channels, TransportCounts counts, DowngradeLog log, Scheduler scheduler) {
+    AutoTransport(NodeChannels channels, TransportCounts counts, RecentDowngrades log, Scheduler scheduler) {
         this.channels = channels;
         this.http3 = channels.http3();
         this.http2 = new Http2Fallback(channels);

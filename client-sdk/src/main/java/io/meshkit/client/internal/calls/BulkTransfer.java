@@ -1,7 +1,7 @@
 package io.meshkit.client.internal.calls;
 
 import io.meshkit.api.internal.SendingTime;
-import io.omnirelay.transport.internal.Progress;
+import io.omnirelay.transport.internal.ResponseProgress;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -30,7 +30,7 @@ final class BulkTransfer implements LongConsumer {
     /** Records bytes of the response. Its headers do not count, because they can come long before the message. */
     @Override
     public synchronized void accept(long bytes) {
-        if (bytes <= Progress.HEADER_BYTES) {
+        if (bytes <= ResponseProgress.HEADER_BYTES) {
             return;
         }
         responseBytes += bytes;

@@ -10,7 +10,7 @@ import io.meshkit.client.Negotiated;
 import io.meshkit.client.TransportKind;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
-import io.omnirelay.transport.internal.Progress;
+import io.omnirelay.transport.internal.ResponseProgress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -119,7 +119,7 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
         transfer = bulkTransfer;
         ClientCall<Q, R> clientCall = bulkTransfer == null
                 ? chosenRoute.channel().newCall(method, options)
-                : chosenRoute.withoutSession().newCall(method, Progress.observe(options, bulkTransfer));
+                : chosenRoute.withoutSession().newCall(method, ResponseProgress.observe(options, bulkTransfer));
         clientCall.start(this, headers);
         // Like gRPC's own stubs, request two messages so that an unexpected second one is detected.
         clientCall.request(2);

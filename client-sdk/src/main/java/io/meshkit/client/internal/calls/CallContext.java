@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 public interface CallContext {
 
     /** Returns the known regions of a replicated registry, with a router to the nodes of each. */
-    Regions regions();
+    RegionSelector regions();
 
     /** Returns the background poller that finds out which region is the primary. */
     RegionDiscovery regionDiscovery();

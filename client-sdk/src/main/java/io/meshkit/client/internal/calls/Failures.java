@@ -6,7 +6,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.client.http3.Http3ConnectException;
 import io.omnirelay.transport.client.http3.Http3ConnectException.Kind;
@@ -72,7 +72,7 @@ public final class Failures {
 
     static Failure fromStatus(Status status, @Nullable Metadata trailers, NodeChannel node) {
         if (trailers != null && trailers.containsKey(DETAILS)) {
-            return new Failure(Errors.of(status, trailers).detail(), true, true);
+            return new Failure(GrpcErrors.of(status, trailers).detail(), true, true);
         }
         Throwable cause = status.getCause();
         if (findCause(cause, Http2Exception.HeaderListSizeException.class) != null) {
@@ -80,7 +80,7 @@ public final class Failures {
                     RegistryException.of(
                                     ErrorCode.LIMIT_EXCEEDED,
                                     "the request's headers exceed the limit of " + node.endpoint(),
-                                    Errors.HEADERS_TOO_LARGE_HINT)
+                                    GrpcErrors.HEADERS_TOO_LARGE_HINT)
                             .detail(),
                     false,
                     false);
@@ -251,7 +251,7 @@ public final class Failures {
     }
 
     private static ErrorDetail transportFailed(NodeChannel node, Status status) {
-        ErrorCode code = Errors.codeOf(status);
+        ErrorCode code = GrpcErrors.codeOf(status);
         // gRPC describes a timeout with the internal state of its channel.
         String description = status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 ? TIMED_OUT
@@ -269,7 +269,7 @@ public final class Failures {
                 code != ErrorCode.LIMIT_EXCEEDED
                         ? "Send fewer concurrent calls."
                         : description.matches(".*request (header|metadata).*")
-                                ? Errors.HEADERS_TOO_LARGE_HINT
+                                ? GrpcErrors.HEADERS_TOO_LARGE_HINT
                                 : "Send or request less data in one call.";
             case UNIMPLEMENTED -> "The node probably runs a version that does not support this call. Upgrade the node.";
             case UNAVAILABLE -> "Check the connection to the node, and check the quorum with omnirelay quorum status.";

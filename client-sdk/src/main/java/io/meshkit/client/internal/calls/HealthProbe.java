@@ -10,7 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.meshkit.client.internal.calls.NodeHealth.ProbeResult;
-import io.omnirelay.transport.internal.HealthChecks;
+import io.omnirelay.transport.internal.HealthProtocol;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -46,7 +46,7 @@ final class HealthProbe extends ClientCall.Listener<Int32Value> {
                     CHECK, CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
             call.start(probe, new Metadata());
             call.request(2);
-            call.sendMessage(StringValue.of(HealthChecks.SERVICE));
+            call.sendMessage(StringValue.of(HealthProtocol.SERVICE));
             call.halfClose();
         } catch (RuntimeException e) {
             probe.onClose(Status.UNAVAILABLE.withCause(e), new Metadata());
@@ -56,7 +56,7 @@ final class HealthProbe extends ClientCall.Listener<Int32Value> {
     @Override
     public void onHeaders(Metadata headers) {
         // The node may ask for a minimum interval between probes.
-        intervalNanos = HealthChecks.interval(headers).toNanos();
+        intervalNanos = HealthProtocol.interval(headers).toNanos();
     }
 
     @Override

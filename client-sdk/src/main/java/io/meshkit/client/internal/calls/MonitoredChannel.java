@@ -12,7 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.meshkit.client.internal.threads.ClientThreads;
 import io.omnirelay.transport.client.http3.Http3Channel;
-import io.omnirelay.transport.internal.Progress;
+import io.omnirelay.transport.internal.ResponseProgress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +63,8 @@ final class MonitoredChannel extends Channel {
         CallOptions withExecutor =
                 options.getExecutor() == null ? options.withExecutor(ClientThreads.RESPONSES) : options;
         return new CountedCall<>(
-                channel.newCall(method, Progress.observe(withExecutor, onBytes)), method.equals(HealthProbe.CHECK));
+                channel.newCall(method, ResponseProgress.observe(withExecutor, onBytes)),
+                method.equals(HealthProbe.CHECK));
     }
 
     boolean needsProbe() {

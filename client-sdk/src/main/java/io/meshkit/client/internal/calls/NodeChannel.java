@@ -86,7 +86,7 @@ public final class NodeChannel {
             SharedTls tls,
             TransportMode mode,
             boolean sessions,
-            DowngradeLog log,
+            RecentDowngrades log,
             CallContext context) {
         NodeChannels channels = new NodeChannels(endpoint, tls, sessions ? context::lastHeaders : null);
         TransportCounts counts = new TransportCounts();
@@ -100,7 +100,7 @@ public final class NodeChannel {
     }
 
     private static NodeTransport createAutoTransport(
-            NodeChannels channels, TransportCounts counts, DowngradeLog log, Scheduler scheduler) {
+            NodeChannels channels, TransportCounts counts, RecentDowngrades log, Scheduler scheduler) {
         if (channels.endpoint().httpsPort() == 0) {
             return withoutHttp3(
                     channels, counts, log, TransportKind.GRPC, DowngradeReason.POLICY, "no HTTPS port is known");
@@ -121,7 +121,7 @@ public final class NodeChannel {
     private static NodeTransport withoutHttp3(
             NodeChannels channels,
             TransportCounts counts,
-            DowngradeLog log,
+            RecentDowngrades log,
             TransportKind kind,
             DowngradeReason reason,
             String detail) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Discovers the registry's current nodes and its primary region (the one that accepts writes) by polling
- * {@code ListRegions} in the background, and passes the results to {@link Regions}. The "home" region is the one that
+ * {@code ListRegions} in the background, and passes the results to {@link RegionSelector}. The "home" region is the one that
  * the client was configured with.
  *
  * <p>While the client is in use, it occasionally polls the region that serves the client's reads. While calls fail or
@@ -139,7 +139,7 @@ public final class RegionDiscovery {
 
     private void tick() {
         context.schedule(this::tick, TICK_NANOS);
-        Regions regions = context.regions();
+        RegionSelector regions = context.regions();
         NodeRouter readRegion = regions.routerFor(RegionTarget.ANY);
         long now = context.nanoTime();
         boolean callsStalled =
@@ -182,7 +182,7 @@ public final class RegionDiscovery {
     }
 
     private void onResponse(NodeRouter region, ListRegionsResponse response) {
-        Regions regions = context.regions();
+        RegionSelector regions = context.regions();
         pollState(region).unresponsive = false;
         regions.update(region, response);
         startTicking();

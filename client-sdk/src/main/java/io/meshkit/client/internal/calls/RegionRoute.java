@@ -20,7 +20,7 @@ public final class RegionRoute {
     private static final int ROUND_MAX = 3;
 
     private final CallContext context;
-    private final Regions regions;
+    private final RegionSelector regions;
     private final RegionTarget regionTarget;
     private final @Nullable String homeNodeId;
     private final Set<NodeChannel> tlsFailedNodes = ConcurrentHashMap.newKeySet();

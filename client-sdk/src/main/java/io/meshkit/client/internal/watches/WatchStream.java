@@ -19,7 +19,7 @@ import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.client.internal.calls.TransportHeaders;
 import io.meshkit.client.internal.calls.WatchConnections;
 import io.meshkit.v1.WatchResponse;
-import io.omnirelay.transport.internal.Progress;
+import io.omnirelay.transport.internal.ResponseProgress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Queue;
@@ -102,7 +102,7 @@ final class WatchStream extends ClientCall.Listener<WatchResponse> implements In
             reservation = permit.node().reserveWatchStream(chosenRoute);
             ClientCall<Message, WatchResponse> clientCall = reservation
                     .channel()
-                    .newCall(method, Progress.observe(CallOptions.DEFAULT.withExecutor(executor), onBytes));
+                    .newCall(method, ResponseProgress.observe(CallOptions.DEFAULT.withExecutor(executor), onBytes));
             call = clientCall;
             clientCall.start(this, headers);
             clientCall.request(ReadAhead.INITIAL);

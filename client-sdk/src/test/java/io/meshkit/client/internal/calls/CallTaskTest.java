@@ -17,7 +17,7 @@ import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.internal.ResponseErrors;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ class CallTaskTest {
     @Test
     void oversizedResponse_mayHaveBeenApplied_andIsNotRetried() {
         FakeCalls calls = new FakeCalls("a", "b");
-        var error = Errors.toGrpc(ResponseErrors.tooLarge(2_000, 1_000));
+        var error = GrpcErrors.toGrpc(ResponseErrors.tooLarge(2_000, 1_000));
         for (String node : List.of("a", "b")) {
             calls.dialer(node).away = true;
             calls.dialer(node).refusal = error.getStatus();

@@ -18,7 +18,7 @@ import io.meshkit.client.internal.supervision.LatencyEstimator;
 import io.meshkit.client.internal.threads.FakeTime;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.SharedTls;
-import io.omnirelay.transport.internal.HealthChecks;
+import io.omnirelay.transport.internal.HealthProtocol;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class FakeCalls implements CallContext {
     private final PermitQueue permits = new PermitQueue();
     private final Map<String, Dialer> dialers = new HashMap<>();
     private final LatencyEstimator latency = new LatencyEstimator();
-    private final Regions regions;
+    private final RegionSelector regions;
     private final RegionDiscovery scout = new RegionDiscovery(this);
 
     FakeCalls(String... nodes) {
@@ -50,7 +50,7 @@ final class FakeCalls implements CallContext {
                     new Endpoint(node, "localhost", 1, 1), SharedTls.of(new TlsMaterial(null, null, null)), null);
             all.add(new NodeChannel(channels, new TransportCounts(), dialer, this));
         }
-        regions = new Regions(new NodeRouter(all), null, permits::releaseAll);
+        regions = new RegionSelector(new NodeRouter(all), null, permits::releaseAll);
     }
 
     Dialer dialer(String node) {
@@ -62,7 +62,7 @@ final class FakeCalls implements CallContext {
     }
 
     @Override
-    public Regions regions() {
+    public RegionSelector regions() {
         return regions;
     }
 
@@ -215,7 +215,7 @@ final class FakeCalls implements CallContext {
                         return;
                     }
                     Metadata headers = new Metadata();
-                    HealthChecks.putInterval(headers, probeInterval);
+                    HealthProtocol.putInterval(headers, probeInterval);
                     listener.onReady();
                     listener.onHeaders(headers);
                     listener.onMessage(

@@ -9,9 +9,9 @@ import io.meshkit.v1.ScenarioFile;
 import io.meshkit.v1.SuiteResult;
 import io.meshkit.v1.SuiteRun;
 import io.omnirelay.cli.Main;
-import io.omnirelay.cli.input.MessageReader;
+import io.omnirelay.cli.input.YamlMessageReader;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.TextTable;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.report.MessageLines;
 import io.omnirelay.cli.report.Receiver;
@@ -44,7 +44,7 @@ public final class ChaosCommand {
             "History file, with one line per run. Default: history.jsonl beside the run's directory.";
     private static final int SEND_ATTEMPTS = 3;
 
-    private static final Table<Scenario> SCENARIOS = Table.<Scenario>builder()
+    private static final TextTable<Scenario> SCENARIOS = TextTable.<Scenario>builder()
             .name("ID", Scenario::getId)
             .text("TAGS", scenario -> String.join(",", scenario.getTagsList()))
             .prose("DESCRIPTION", Scenario::getDescription)
@@ -148,12 +148,12 @@ public final class ChaosCommand {
                     @Nullable
                     Path notify)
             throws IOException, InterruptedException {
-        SuiteRun run = MessageReader.readFile(results.toString(), streams.in(), SuiteRun.newBuilder())
+        SuiteRun run = YamlMessageReader.readFile(results.toString(), streams.in(), SuiteRun.newBuilder())
                 .build();
         List<Receiver> receivers = notify == null
                 ? List.of()
                 : Receiver.createAll(
-                        MessageReader.readFile(notify.toString(), streams.in(), NotifyTargets.newBuilder())
+                        YamlMessageReader.readFile(notify.toString(), streams.in(), NotifyTargets.newBuilder())
                                 .build(),
                         notify);
         run.getResultsList().forEach(result -> streams.out().println(SuiteReport.formatLine(result)));
@@ -162,7 +162,7 @@ public final class ChaosCommand {
     }
 
     private ScenarioFile read(Path file) {
-        ScenarioFile scenarioFile = MessageReader.readFile(file.toString(), streams.in(), ScenarioFile.newBuilder())
+        ScenarioFile scenarioFile = YamlMessageReader.readFile(file.toString(), streams.in(), ScenarioFile.newBuilder())
                 .build();
         List<String> problems = ScenarioLint.validate(scenarioFile);
         if (!problems.isEmpty()) {

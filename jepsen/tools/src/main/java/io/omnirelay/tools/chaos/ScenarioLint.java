@@ -5,7 +5,7 @@ import io.meshkit.api.ExperimentPlans;
 import io.meshkit.jepsen.checker.Checker;
 import io.meshkit.jepsen.checker.suite.Checkers;
 import io.meshkit.jepsen.nemesis.Nemeses;
-import io.meshkit.jepsen.run.RunCommand;
+import io.meshkit.jepsen.run.RunFaultTestCommand;
 import io.meshkit.v1.Scenario;
 import io.meshkit.v1.ScenarioFile;
 import io.meshkit.v1.ScenarioObjectives;
@@ -111,9 +111,9 @@ final class ScenarioLint {
                 objectives.getOkPercentMin() >= 0 && objectives.getOkPercentMin() <= 100,
                 "objectives.okPercentMin must be 0 to 100");
         if (require(
-                RunCommand.runnableWorkloads().containsAll(workloads)
+                RunFaultTestCommand.runnableWorkloads().containsAll(workloads)
                         && Set.copyOf(workloads).size() == workloads.size(),
-                "its workloads must be distinct, and among " + RunCommand.runnableWorkloads())) {
+                "its workloads must be distinct, and among " + RunFaultTestCommand.runnableWorkloads())) {
             List<String> availableCheckers = workloads.stream()
                     .flatMap(workload -> Checkers.forWorkload(workload).stream())
                     .map(Checker::name)

@@ -6,9 +6,9 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.bootstrap.CertificateKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Etags;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.RegionContext;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rows.IndexScans;
@@ -43,7 +43,7 @@ final class EndAccessHandler extends AbstractCommandHandler<EndAccessRequest> {
     }
 
     @Override
-    public Reply decide(CommandContext context, EndAccessRequest request) {
+    public HandlerReply decide(CommandContext context, EndAccessRequest request) {
         String principal = request.getPrincipal();
         StoreView view = context.view();
         RegionContext region = context.region();
@@ -62,7 +62,7 @@ final class EndAccessHandler extends AbstractCommandHandler<EndAccessRequest> {
             refusal = checkName(context, request, hasCredential, earlier != null);
         }
         if (refusal != null) {
-            return new Reply.Rejected(refusal);
+            return new HandlerReply.Rejected(refusal);
         }
         AccessEnd end = AccessEnd.newBuilder()
                 .setPrincipal(principal)
@@ -78,7 +78,7 @@ final class EndAccessHandler extends AbstractCommandHandler<EndAccessRequest> {
                 context.change(ref, earlier, end);
             }
         });
-        return Reply.Accepted.atCurrentRevision(
+        return HandlerReply.Accepted.atCurrentRevision(
                 EndAccessResponse.newBuilder()
                         .setAccessEnd(Objects.requireNonNull(ACCESS_END.get(view, ref)))
                         .setReplicationSequence(

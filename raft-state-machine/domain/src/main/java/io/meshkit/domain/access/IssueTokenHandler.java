@@ -5,8 +5,8 @@ import static io.meshkit.domain.access.TokenKind.TOKEN;
 
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.records.TokenBatches;
 import io.meshkit.domain.validation.Check;
@@ -42,7 +42,7 @@ final class IssueTokenHandler extends RecordHandlerWrapper<IssueTokenRequest, Ac
     }
 
     @Override
-    public Reply decide(CommandContext context, IssueTokenRequest request) {
+    public HandlerReply decide(CommandContext context, IssueTokenRequest request) {
         return wrapped.decide(context, request);
     }
 

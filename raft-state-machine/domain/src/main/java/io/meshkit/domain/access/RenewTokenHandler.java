@@ -3,7 +3,7 @@ package io.meshkit.domain.access;
 import static io.meshkit.domain.access.TokenKind.TOKEN;
 
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
@@ -30,16 +30,16 @@ final class RenewTokenHandler extends AbstractCommandHandler<RenewTokenRequest> 
     public void check(RenewTokenRequest request, Check check) {}
 
     @Override
-    public Reply decide(CommandContext context, RenewTokenRequest request) {
+    public HandlerReply decide(CommandContext context, RenewTokenRequest request) {
         AccessToken token = AccessResolver.token(context.view(), context.caller());
         if (token == null) {
-            return new Reply.Rejected(Errors.precondition(
+            return new HandlerReply.Rejected(Errors.precondition(
                     "the caller's credential is not a token that the registry has issued",
                     "Renew a JWT at its issuer. To renew a workload certificate, run: omnirelay mesh bootstrap"
                             + " renew DIR"));
         }
         if (!token.hasRenewalPeriod()) {
-            return new Reply.Rejected(Errors.precondition(
+            return new HandlerReply.Rejected(Errors.precondition(
                     "the caller's token is not renewable",
                     "Have an administrator run: omnirelay mesh access tokens make-renewable ID"));
         }
@@ -55,9 +55,9 @@ final class RenewTokenHandler extends AbstractCommandHandler<RenewTokenRequest> 
         }
         AccessToken storedToken = Objects.requireNonNull(TOKEN.get(context.view(), TOKEN.refOf(token)));
         // The response has no etag. The token's revision is reported if nothing changed.
-        return new Reply.Accepted(
+        return new HandlerReply.Accepted(
                 TokenMutationResponse.newBuilder().setToken(storedToken),
-                Reply.NO_ETAG,
+                HandlerReply.NO_ETAG,
                 storedToken.getMeta().getModRevision());
     }
 }

@@ -1,9 +1,9 @@
 package io.meshkit.domain.access;
 
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordHandler.Step;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Check;
@@ -31,7 +31,7 @@ final class RevokeTokenBatchHandler extends AbstractCommandHandler<RevokeTokenBa
     }
 
     @Override
-    public Reply decide(CommandContext context, RevokeTokenBatchRequest request) {
+    public HandlerReply decide(CommandContext context, RevokeTokenBatchRequest request) {
         long revokedCount = 0;
         for (String id : IndexScans.names(context.view(), TokenKind.byBatchPrefix(request.getBatchId()))) {
             Step result = revokeToken.applyOperation(
@@ -41,11 +41,11 @@ final class RevokeTokenBatchHandler extends AbstractCommandHandler<RevokeTokenBa
                             .setForce(request.getForce())
                             .build());
             if (result instanceof Step.Refused(ErrorDetail error)) {
-                return new Reply.Rejected(error);
+                return new HandlerReply.Rejected(error);
             }
             revokedCount++;
         }
-        return Reply.Accepted.atCurrentRevision(
+        return HandlerReply.Accepted.atCurrentRevision(
                 RevokeTokenBatchResponse.newBuilder().setRevoked(revokedCount), context);
     }
 }

@@ -9,7 +9,7 @@ import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.EncodedRows;
 import io.meshkit.domain.query.Filters;
-import io.meshkit.domain.query.Pages;
+import io.meshkit.domain.query.Pagination;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.Range;
@@ -140,7 +140,7 @@ public final class AuditQueries {
         }
         byte[] indexPrefix = view instanceof VisibleRecords ? Bytes.NONE : indexPrefix(request);
         Range range = rangeToScan(request, indexPrefix, AuditTimes.toRevisions(view, request));
-        Pages pages = Pages.of(view, originalRequest, request.getPage(), range, check);
+        Pagination pages = Pagination.of(view, originalRequest, request.getPage(), range, check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
@@ -156,7 +156,7 @@ public final class AuditQueries {
             scanner = part -> RevisionScan.of(
                     revisions, part, blocks, revision -> view.get(Tables.JOURNAL, RowKeys.journal(revision)));
         }
-        Pages.Page<AuditEntry> page = pages.readJournal(
+        Pagination.Page<AuditEntry> page = pages.readJournal(
                 view,
                 scanner,
                 entry -> matches(request, search, entry) ? toResponseEntry.apply(entry) : null,

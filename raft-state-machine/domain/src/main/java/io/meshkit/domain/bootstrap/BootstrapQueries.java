@@ -7,7 +7,7 @@ import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.query.Filters;
-import io.meshkit.domain.query.Pages;
+import io.meshkit.domain.query.Pagination;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.Range;
@@ -112,11 +112,12 @@ public final class BootstrapQueries {
                         && (Filters.containsIgnoringCase(search, certificate.getSerial())
                                 || Filters.containsIgnoringCase(search, certificate.getSpiffeId()));
         // Pages through all stored certificates. An invalid page request is recorded in check.
-        Pages pages = Pages.of(view, request, request.getPage(), Range.ofRecordKind(CERTIFICATE.tag()), check);
+        Pagination pages =
+                Pagination.of(view, request, request.getPage(), Range.ofRecordKind(CERTIFICATE.tag()), check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        Pages.Page<WorkloadCertificate> page = pages.read(view, (key, value) -> {
+        Pagination.Page<WorkloadCertificate> page = pages.read(view, (key, value) -> {
             WorkloadCertificate certificate = Bytes.parse(WorkloadCertificate.parser(), value);
             return filter.test(certificate) ? certificate : null;
         });

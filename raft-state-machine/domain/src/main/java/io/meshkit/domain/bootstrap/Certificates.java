@@ -8,9 +8,9 @@ import com.google.protobuf.Timestamp;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
@@ -79,13 +79,13 @@ final class Certificates {
     }
 
     /** Stores a certificate that has passed {@link #checkIssuable}, removes some expired ones, and returns the response. */
-    static Reply issue(CommandContext context, WorkloadCertificate certificate) {
+    static HandlerReply issue(CommandContext context, WorkloadCertificate certificate) {
         RecordRef<WorkloadCertificate> ref = CERTIFICATE.ref(certificate.getSerial());
         context.create(ref, certificate);
         removeExpired(context);
-        return new Reply.Accepted(
+        return new HandlerReply.Accepted(
                 JoinResponse.newBuilder().setCertificate(CERTIFICATE.get(context.view(), ref)),
-                Reply.NO_ETAG,
+                HandlerReply.NO_ETAG,
                 context.nextRevision());
     }
 

@@ -6,9 +6,9 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.records.TokenBatches;
 import io.meshkit.domain.rows.RowKeys;
@@ -51,7 +51,7 @@ final class IssueJoinTokenHandler extends RecordHandlerWrapper<IssueJoinTokenReq
     }
 
     @Override
-    public Reply decide(CommandContext context, IssueJoinTokenRequest request) {
+    public HandlerReply decide(CommandContext context, IssueJoinTokenRequest request) {
         // Remove some expired tokens. They are retained for a while first, so that a late use gets a precise error. The
         // cutoff ignores a recent forward jump of the clock, which may be wrong.
         ExpiredRecordSweeper.sweep(

@@ -4,7 +4,7 @@ import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
@@ -55,9 +55,9 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
     }
 
     @Override
-    public Reply decide(CommandContext context, JoinRequest request) {
+    public HandlerReply decide(CommandContext context, JoinRequest request) {
         if (!context.caller().credential().getMethod().equals(Caller.JOIN_METHOD)) {
-            return new Reply.Rejected(Errors.of(
+            return new HandlerReply.Rejected(Errors.of(
                     ErrorCode.FORBIDDEN,
                     context.principal() + " did not authenticate with a join token",
                     "Send the header 'authorization: Bearer JOIN_TOKEN'. To create a token, run: omnirelay mesh"
@@ -67,17 +67,17 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
         JoinToken token = JOIN_TOKEN.get(context.view(), JOIN_TOKEN.ref(tokenId));
         if (token == null) {
             // A token's record is deleted a day after it expires.
-            return new Reply.Rejected(
+            return new HandlerReply.Rejected(
                     invalidToken(tokenId, "does not exist; tokens are deleted a day after they expire"));
         }
         String invalidReason = invalidReason(token, context.timeMs());
         if (invalidReason != null) {
-            return new Reply.Rejected(invalidToken(tokenId, invalidReason));
+            return new HandlerReply.Rejected(invalidToken(tokenId, invalidReason));
         }
         if (token.hasMember() && !SpiffeIds.isInMemberPath(request.getSpiffeId())) {
             // A member's token needs a member's SPIFFE id. For any other id, the receiving node would sign the
             // certificate with the workload CA.
-            return new Reply.Rejected(Errors.ofField(
+            return new HandlerReply.Rejected(Errors.ofField(
                     ErrorCode.FORBIDDEN,
                     "spiffeId",
                     "join token " + token.getId() + " is for the quorum member "
@@ -86,7 +86,7 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
         }
         Optional<String> spiffeId = SpiffeIds.resolve(token.getSpiffeId(), request.getSpiffeId());
         if (spiffeId.isEmpty()) {
-            return new Reply.Rejected(Errors.ofField(
+            return new HandlerReply.Rejected(Errors.ofField(
                     ErrorCode.FORBIDDEN,
                     "spiffeId",
                     "join token " + token.getId() + " is for " + token.getSpiffeId() + ", not for "
@@ -96,7 +96,7 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
                             : "Omit the SPIFFE id, or specify the one that the token is for."));
         }
         if (context.authority().isBlocked(context.view(), spiffeId.get())) {
-            return new Reply.Rejected(Errors.ofField(
+            return new HandlerReply.Rejected(Errors.ofField(
                     ErrorCode.FORBIDDEN,
                     "spiffeId",
                     "the access of " + spiffeId.get() + " was ended",
@@ -122,7 +122,9 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
         if (error == null && (token.hasMember() || SpiffeIds.isPattern(token.getSpiffeId()))) {
             error = checkIdUnused(context, token, spiffeId.get());
         }
-        return error == null ? join(context, request, token, spiffeId.get(), lifetime) : new Reply.Rejected(error);
+        return error == null
+                ? join(context, request, token, spiffeId.get(), lifetime)
+                : new HandlerReply.Rejected(error);
     }
 
     /** Returns why the token is invalid, or null. */
@@ -169,7 +171,7 @@ public final class JoinHandler extends AbstractCommandHandler<JoinRequest> {
         return Certificates.validCertificates(context, spiffeId).isEmpty() ? null : identityInUse(spiffeId, token);
     }
 
-    private static Reply join(
+    private static HandlerReply join(
             CommandContext context,
             JoinRequest request,
             JoinToken token,

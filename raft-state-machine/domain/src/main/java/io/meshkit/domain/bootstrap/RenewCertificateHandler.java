@@ -5,7 +5,7 @@ import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rpc.Caller;
 import io.meshkit.domain.validation.Check;
@@ -52,10 +52,10 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
     }
 
     @Override
-    public Reply decide(CommandContext context, RenewCertificateRequest request) {
+    public HandlerReply decide(CommandContext context, RenewCertificateRequest request) {
         WorkloadCertificate currentCertificate = presentedCertificate(context, request);
         if (currentCertificate == null || !currentCertificate.getSpiffeId().equals(context.principal())) {
-            return new Reply.Rejected(Errors.of(
+            return new HandlerReply.Rejected(Errors.of(
                     ErrorCode.FORBIDDEN,
                     context.principal() + " did not authenticate with a certificate that the registry has issued",
                     "Present the certificate to renew as the TLS client certificate, without a bearer token, or"
@@ -88,7 +88,7 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
         }
         return error == null
                 ? renew(context, request, serial, currentCertificate, lifetime)
-                : new Reply.Rejected(error);
+                : new HandlerReply.Rejected(error);
     }
 
     /**
@@ -141,7 +141,7 @@ public final class RenewCertificateHandler extends AbstractCommandHandler<RenewC
                 : null;
     }
 
-    private static Reply renew(
+    private static HandlerReply renew(
             CommandContext context,
             RenewCertificateRequest request,
             String serial,

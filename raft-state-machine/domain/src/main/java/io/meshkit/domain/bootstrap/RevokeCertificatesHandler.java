@@ -9,9 +9,9 @@ import com.google.protobuf.Timestamp;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Check;
@@ -45,9 +45,9 @@ public final class RevokeCertificatesHandler extends RecordHandlerWrapper<Revoke
     }
 
     @Override
-    public Reply decide(CommandContext context, RevokeCertificatesRequest request) {
-        Reply reply = wrapped.decide(context, request);
-        if (!(reply instanceof Reply.Accepted accepted)) {
+    public HandlerReply decide(CommandContext context, RevokeCertificatesRequest request) {
+        HandlerReply reply = wrapped.decide(context, request);
+        if (!(reply instanceof HandlerReply.Accepted accepted)) {
             return reply;
         }
         if (request.hasBatchId()) {

@@ -4,9 +4,9 @@ import static io.meshkit.domain.bootstrap.JoinTokenKind.JOIN_TOKEN;
 import static io.meshkit.domain.bootstrap.RevocationKind.REVOCATION;
 
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordHandler.Step;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Check;
@@ -35,7 +35,7 @@ final class RevokeJoinTokenBatchHandler extends AbstractCommandHandler<RevokeJoi
     }
 
     @Override
-    public Reply decide(CommandContext context, RevokeJoinTokenBatchRequest request) {
+    public HandlerReply decide(CommandContext context, RevokeJoinTokenBatchRequest request) {
         long revokedCount = 0;
         for (String id : IndexScans.names(context.view(), JoinTokenKind.byBatchPrefix(request.getBatchId()))) {
             JoinToken token = JOIN_TOKEN.get(context.view(), JOIN_TOKEN.ref(id));
@@ -45,7 +45,7 @@ final class RevokeJoinTokenBatchHandler extends AbstractCommandHandler<RevokeJoi
             Step result = revokeToken.applyOperation(
                     context, RevokeJoinTokenRequest.newBuilder().setId(id).build());
             if (result instanceof Step.Refused(ErrorDetail error)) {
-                return new Reply.Rejected(error);
+                return new HandlerReply.Rejected(error);
             }
             revokedCount++;
         }
@@ -57,7 +57,7 @@ final class RevokeJoinTokenBatchHandler extends AbstractCommandHandler<RevokeJoi
                             .build());
         }
         // The response has no etag, as it is about no single record. The revision is reported if nothing changed.
-        return Reply.Accepted.atCurrentRevision(
+        return HandlerReply.Accepted.atCurrentRevision(
                 RevokeJoinTokenBatchResponse.newBuilder().setRevoked(revokedCount), context);
     }
 }

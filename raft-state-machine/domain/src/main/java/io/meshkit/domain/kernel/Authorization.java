@@ -34,31 +34,31 @@ public final class Authorization {
             @Nullable ErrorDetail error, @Nullable ErrorDetail permissionError) {}
 
     /** Runs the handler. Returns a permission, region or fencing error instead of its reply if one applies. */
-    static <Q extends Message> Reply authorizeAndRun(
+    static <Q extends Message> HandlerReply authorizeAndRun(
             CommandContext context, FencingCheck fencingCheck, CommandHandler<Q> handler, Q operation) {
         ErrorDetail rejection = checkRpcAccess(context, handler, operation);
         if (rejection != null) {
-            return new Reply.Rejected(rejection);
+            return new HandlerReply.Rejected(rejection);
         }
         recordDenial(context, checkReferences(context, context.options()));
         boolean isStrictAccess = context.featureLevel() >= FeatureLevel.STRICT_ACCESS;
         ErrorDetail fencingError = fencingCheck.check(context.view(), context.options());
         if (fencingError != null && !isStrictAccess) {
-            return new Reply.Rejected(fencingError);
+            return new HandlerReply.Rejected(fencingError);
         }
-        Reply reply = runHandler(context, handler, operation);
+        HandlerReply reply = runHandler(context, handler, operation);
         ErrorDetail permissionError = enforcedPermissionError(context);
-        if (permissionError != null && (isStrictAccess || reply instanceof Reply.Accepted)) {
-            return new Reply.Rejected(permissionError);
+        if (permissionError != null && (isStrictAccess || reply instanceof HandlerReply.Accepted)) {
+            return new HandlerReply.Rejected(permissionError);
         }
         // Rejects a write to replicated records if this region does not accept writes.
         ErrorDetail regionError = context.region().checkMayServe(operation);
         rejection = regionError == null ? fencingError : regionError;
-        if (rejection == null && reply instanceof Reply.Accepted) {
+        if (rejection == null && reply instanceof HandlerReply.Accepted) {
             rejection = context.checkGuards();
         }
         // If the handler's reply is FORBIDDEN, keep it: the caller must not learn of a region or fencing error either.
-        return rejection == null || isForbidden(errorOf(reply)) ? reply : new Reply.Rejected(rejection);
+        return rejection == null || isForbidden(errorOf(reply)) ? reply : new HandlerReply.Rejected(rejection);
     }
 
     /** Evaluates the mutation with the caller's permissions on top of the staged changes, and discards the result. */
@@ -145,10 +145,10 @@ public final class Authorization {
      * Runs the handler. A permission error for the operation's own record takes precedence over one for its references,
      * because the latter depends on that record's content.
      */
-    private static <Q extends Message> Reply runHandler(
+    private static <Q extends Message> HandlerReply runHandler(
             CommandContext context, CommandHandler<Q> handler, Q operation) {
         ErrorDetail referenceError = checkReferences(context, operation);
-        Reply reply = handler.decide(context, operation);
+        HandlerReply reply = handler.decide(context, operation);
         if (!isForbidden(errorOf(reply))) {
             recordDenial(context, referenceError);
         }
@@ -162,8 +162,8 @@ public final class Authorization {
                 : context.firstForbiddenChange();
     }
 
-    private static @Nullable ErrorDetail errorOf(Reply reply) {
-        return reply instanceof Reply.Rejected(ErrorDetail error) ? error : null;
+    private static @Nullable ErrorDetail errorOf(HandlerReply reply) {
+        return reply instanceof HandlerReply.Rejected(ErrorDetail error) ? error : null;
     }
 
     /** Checks the fencing token in a command's options, whatever its RPC. */

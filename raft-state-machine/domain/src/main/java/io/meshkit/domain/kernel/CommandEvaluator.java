@@ -130,8 +130,8 @@ final class CommandEvaluator {
         CommandContext context = newContext(request, options, budget);
         try {
             CommandOutcome outcome = switch (runHandler(context, request)) {
-                case Reply.Rejected(ErrorDetail error) -> rejected(error);
-                case Reply.Accepted accepted -> {
+                case HandlerReply.Rejected(ErrorDetail error) -> rejected(error);
+                case HandlerReply.Accepted accepted -> {
                     ErrorDetail storageError = context.chargeStorage();
                     if (storageError != null) {
                         yield rejected(storageError);
@@ -181,13 +181,13 @@ final class CommandEvaluator {
 
     private Evaluation decide(CommandContext context, DecodedCommand<?> request, Budget budget) {
         try {
-            Reply reply = runHandler(context, request);
-            if (context.options().getRequestApproval() && reply instanceof Reply.Accepted accepted) {
+            HandlerReply reply = runHandler(context, request);
+            if (context.options().getRequestApproval() && reply instanceof HandlerReply.Accepted accepted) {
                 return requestApproval(context, request, accepted, budget);
             }
             return switch (PolicyEnforcer.enforce(context, reply)) {
-                case Reply.Rejected(ErrorDetail error) -> reject(request, error);
-                case Reply.Accepted accepted -> accept(context, request, accepted, budget);
+                case HandlerReply.Rejected(ErrorDetail error) -> reject(request, error);
+                case HandlerReply.Accepted accepted -> accept(context, request, accepted, budget);
             };
         } catch (Budget.ExceededException e) {
             return reject(request, e.error());
@@ -217,7 +217,7 @@ final class CommandEvaluator {
      * {@link #commitStaged}.
      */
     private Evaluation accept(
-            CommandContext context, DecodedCommand<?> request, Reply.Accepted accepted, Budget budget) {
+            CommandContext context, DecodedCommand<?> request, HandlerReply.Accepted accepted, Budget budget) {
         boolean changed = context.createsRevision();
         ErrorDetail storageError = changed ? context.chargeStorage() : checkOutcomeQuota(request);
         if (storageError != null) {
@@ -230,7 +230,7 @@ final class CommandEvaluator {
         MutationResult.Builder result = Outcomes.result(context.options(), accepted)
                 .setChanged(changed)
                 .setRevision(reportsCurrentRevision ? revision : accepted.lastRevision());
-        Reply.EncodedResponse response = Outcomes.encode(accepted, result, budget);
+        HandlerReply.EncodedResponse response = Outcomes.encode(accepted, result, budget);
         replacedState |= context.overlay().hasDeletedRanges()
                 || (counters.restore == null) != (context.counters().restore == null);
         commitStaged(context);
@@ -275,13 +275,13 @@ final class CommandEvaluator {
         }
     }
 
-    private <Q extends Message> Reply runHandler(CommandContext context, DecodedCommand<Q> request) {
+    private <Q extends Message> HandlerReply runHandler(CommandContext context, DecodedCommand<Q> request) {
         return Authorization.authorizeAndRun(context, fencingCheck, request.handler(), request.operation());
     }
 
     /** Discards the staged changes, and instead creates an approval request for the mutation. */
     private Evaluation requestApproval(
-            CommandContext trialContext, DecodedCommand<?> request, Reply.Accepted accepted, Budget budget) {
+            CommandContext trialContext, DecodedCommand<?> request, HandlerReply.Accepted accepted, Budget budget) {
         ErrorDetail error = PolicyEnforcer.checkApprovalRequest(trialContext.requirements());
         if (error != null) {
             return reject(request, error);

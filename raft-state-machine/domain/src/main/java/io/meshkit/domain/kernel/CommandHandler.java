@@ -43,5 +43,5 @@ public interface CommandHandler<Q extends Message> {
      * Decides the command against the state in the context, and stages the changes there. The staged changes of a
      * rejected command are discarded.
      */
-    Reply decide(CommandContext context, Q request);
+    HandlerReply decide(CommandContext context, Q request);
 }

@@ -88,7 +88,7 @@ public final class Outcomes {
                 && !code.equals(ErrorCode.NO_QUORUM.name());
     }
 
-    static MutationResult.Builder result(MutationOptions options, Reply.Accepted accepted) {
+    static MutationResult.Builder result(MutationOptions options, HandlerReply.Accepted accepted) {
         return MutationResult.newBuilder().setRequestId(options.getRequestId()).setEtag(accepted.etag());
     }
 
@@ -96,16 +96,17 @@ public final class Outcomes {
      * Encodes the response and counts its size against the command's work limit (the budget). An oversized response is
      * reduced to its {@code result} field.
      */
-    static Reply.EncodedResponse encode(Reply.Accepted accepted, MutationResult.Builder result, Budget budget) {
+    static HandlerReply.EncodedResponse encode(
+            HandlerReply.Accepted accepted, MutationResult.Builder result, Budget budget) {
         Message.Builder response = accepted.response();
         FieldDescriptor field = resultField(response.getDescriptorForType());
         response.setField(field, result.build());
-        Reply.EncodedResponse encoded = accepted.encode();
+        HandlerReply.EncodedResponse encoded = accepted.encode();
         int bytes = encoded.toByteString().size();
         budget.chargeResponse(bytes);
         return bytes <= Budget.RESPONSE_BYTES_MAX
                 ? encoded
-                : new Reply.EncodedResponse(
+                : new HandlerReply.EncodedResponse(
                         null, WireField.encode(field.getNumber(), result.build().toByteString()));
     }
 

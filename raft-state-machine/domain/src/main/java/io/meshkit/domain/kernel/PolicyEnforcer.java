@@ -20,13 +20,13 @@ final class PolicyEnforcer {
      * Rejects an accepted command that does not meet a requirement, and otherwise uses up its approval, if it has one.
      * Policies are checked last, so that nobody approves a mutation that would fail anyway.
      */
-    static Reply enforce(CommandContext context, Reply reply) {
-        if (reply instanceof Reply.Rejected) {
+    static HandlerReply enforce(CommandContext context, HandlerReply reply) {
+        if (reply instanceof HandlerReply.Rejected) {
             return reply;
         }
         ErrorDetail error = checkRequirements(context.requirements());
         if (error != null) {
-            return new Reply.Rejected(error);
+            return new HandlerReply.Rejected(error);
         }
         context.checks().policies().consumeApproval(context.checks().matchedPolicies(), context);
         return reply;

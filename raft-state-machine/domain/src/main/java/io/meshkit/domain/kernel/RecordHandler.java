@@ -140,16 +140,16 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
     }
 
     @Override
-    public Reply decide(CommandContext context, Q request) {
+    public HandlerReply decide(CommandContext context, Q request) {
         // A successful reply reuses the already serialized record if that is the response's first field.
         return switch (applyOperation(context, request)) {
-            case Step.Refused(ErrorDetail error) -> new Reply.Rejected(error);
+            case Step.Refused(ErrorDetail error) -> new HandlerReply.Rejected(error);
             case Step.Done(Message record, byte[] row, RecordMeta meta, boolean removed) ->
-                new Reply.Accepted(
+                new HandlerReply.Accepted(
                         response.newBuilderForType().setField(responseRecordField, record),
-                        removed ? Reply.NO_ETAG : Etags.etagOf(meta),
+                        removed ? HandlerReply.NO_ETAG : Etags.etagOf(meta),
                         meta.getModRevision(),
-                        recordIsFirstResponseField ? new Reply.EncodedField(responseRecordField, row) : null);
+                        recordIsFirstResponseField ? new HandlerReply.EncodedField(responseRecordField, row) : null);
         };
     }
 

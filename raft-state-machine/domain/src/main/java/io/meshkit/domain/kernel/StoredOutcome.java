@@ -34,8 +34,8 @@ record StoredOutcome(CommandOutcome outcome, long recordRevision) {
     }
 
     /** Returns the form to store, which omits the response's record if the revision's only change contains it. */
-    static StoredOutcome of(Reply.EncodedResponse response, List<EncodedChange> changes, long revision) {
-        Reply.EncodedField firstField = response.firstField();
+    static StoredOutcome of(HandlerReply.EncodedResponse response, List<EncodedChange> changes, long revision) {
+        HandlerReply.EncodedField firstField = response.firstField();
         boolean isJournaled = firstField != null
                 && firstField.field().getNumber() == RECORD_FIELD
                 && changes.size() == 1

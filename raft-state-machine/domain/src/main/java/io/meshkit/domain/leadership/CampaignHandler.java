@@ -7,10 +7,10 @@ import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
@@ -49,9 +49,9 @@ final class CampaignHandler extends RecordHandlerWrapper<CampaignRequest, Leader
     }
 
     @Override
-    public Reply decide(CommandContext context, CampaignRequest request) {
-        Reply reply = wrapped.decide(context, request);
-        if (reply instanceof Reply.Accepted accepted) {
+    public HandlerReply decide(CommandContext context, CampaignRequest request) {
+        HandlerReply reply = wrapped.decide(context, request);
+        if (reply instanceof HandlerReply.Accepted accepted) {
             CampaignResponse.Builder response = (CampaignResponse.Builder) accepted.response();
             Leadership leadership = response.getLeadership();
             // Among the candidates with this id, the new one is the last.

@@ -5,8 +5,8 @@ import static io.meshkit.domain.leadership.LeadershipKind.LEADERSHIP;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
@@ -34,12 +34,12 @@ final class ResignHandler extends RecordHandlerWrapper<ResignRequest, Leadership
     }
 
     @Override
-    public Reply decide(CommandContext context, ResignRequest request) {
+    public HandlerReply decide(CommandContext context, ResignRequest request) {
         Leadership before = request.getLeaseId() == 0 && context.featureLevel() >= FeatureLevel.SEPARATE_CAMPAIGNS
                 ? LEADERSHIP.get(context.view(), LEADERSHIP.ref(request.getScope()))
                 : null;
-        Reply reply = wrapped.decide(context, request);
-        if (before != null && reply instanceof Reply.Accepted accepted) {
+        HandlerReply reply = wrapped.decide(context, request);
+        if (before != null && reply instanceof HandlerReply.Accepted accepted) {
             ResignResponse.Builder response = (ResignResponse.Builder) accepted.response();
             response.setForced(response.getLeadership().getLeaseId() != before.getLeaseId());
         }

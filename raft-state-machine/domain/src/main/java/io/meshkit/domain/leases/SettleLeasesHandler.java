@@ -9,10 +9,10 @@ import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.leadership.Elections;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.records.AbstractCommandHandler;
@@ -67,9 +67,9 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
     }
 
     @Override
-    public Reply decide(CommandContext context, SettleLeasesRequest request) {
+    public HandlerReply decide(CommandContext context, SettleLeasesRequest request) {
         if (request.getTerm() != context.term()) {
-            return new Reply.Rejected(Errors.staleFence("the Raft term", request.getTerm(), context.term()));
+            return new HandlerReply.Rejected(Errors.staleFence("the Raft term", request.getTerm(), context.term()));
         }
         SettleLeasesResponse.Builder response = SettleLeasesResponse.newBuilder();
         TreeMap<String, TreeSet<Long>> expiredLeasesByElection = new TreeMap<>();
@@ -86,7 +86,7 @@ public final class SettleLeasesHandler extends AbstractCommandHandler<SettleLeas
             Leadership election = requireRecord(context, LEADERSHIP, LEADERSHIP.ref(name));
             context.change(LEADERSHIP.ref(name), election, Elections.withoutLeases(context, election, leases));
         });
-        return Reply.Accepted.atCurrentRevision(response, context);
+        return HandlerReply.Accepted.atCurrentRevision(response, context);
     }
 
     /** Estimates the bytes that the step adds to the change history: the lease's record, before and after. */

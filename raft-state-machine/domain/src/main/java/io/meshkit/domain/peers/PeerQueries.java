@@ -4,7 +4,7 @@ import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.query.Filters;
-import io.meshkit.domain.query.Pages;
+import io.meshkit.domain.query.Pagination;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.Range;
@@ -64,7 +64,7 @@ public final class PeerQueries {
         // Scan the most selective index, or all peers if no index applies.
         return new RecordList<>(
                         PEER,
-                        Pages.narrowestIndex(view, request, prefixes(view, request))
+                        Pagination.narrowestIndex(view, request, prefixes(view, request))
                                 .orElse(Range.ofRecordKind(RowKeys.PEER)),
                         PeerQueries::refFromIndexKey,
                         // The scanned range already enforces the cluster, so records need no parsing if that is the

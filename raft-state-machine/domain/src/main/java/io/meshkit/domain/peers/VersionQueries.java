@@ -4,7 +4,7 @@ import static io.meshkit.domain.peers.PeerKind.PEER;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.query.Filters;
-import io.meshkit.domain.query.Pages;
+import io.meshkit.domain.query.Pagination;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.Range;
@@ -72,11 +72,12 @@ public final class VersionQueries {
         }
         Sorting<PeerVersions> sorting = Sorting.parse(request.getOrderBy(), SORT_FIELDS, check);
         // Scans the index of the cluster's peers if a cluster is given, and otherwise all peer records.
-        Pages pages = Pages.of(view, request, request.getPage(), PeerQueries.range(request.getClusterId()), check);
+        Pagination pages =
+                Pagination.of(view, request, request.getPage(), PeerQueries.range(request.getClusterId()), check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        Pages.Page<PeerVersions> page = pages.read(
+        Pagination.Page<PeerVersions> page = pages.read(
                 view,
                 (key, value) -> {
                     Peer peer = PeerQueries.read(view, request.getClusterId(), key, value);

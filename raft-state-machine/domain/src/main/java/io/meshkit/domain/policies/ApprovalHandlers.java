@@ -10,8 +10,8 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.rpc.Operations;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
@@ -92,7 +92,7 @@ public final class ApprovalHandlers {
         }
 
         @Override
-        public Reply decide(CommandContext context, Q request) {
+        public HandlerReply decide(CommandContext context, Q request) {
             RecordRef<Approval> ref = APPROVAL.ref(id.apply(request));
             Approval approval = APPROVAL.get(context.view(), ref);
             if (approval == null) {
@@ -100,7 +100,7 @@ public final class ApprovalHandlers {
                 if (!Approvals.mayRead(context, ref.name(), null)) {
                     Authorization.recordDenial(context, approvalForbidden(ref.name()));
                 }
-                return new Reply.Rejected(Errors.of(
+                return new HandlerReply.Rejected(Errors.of(
                         ErrorCode.NOT_FOUND,
                         "approval " + ref.name() + " does not exist",
                         "It may have been used or rejected, or have expired. Check the id and the audit history."));
@@ -114,13 +114,13 @@ public final class ApprovalHandlers {
                 error = action.apply(context, approval, mutationError);
             }
             if (error != null) {
-                return new Reply.Rejected(error);
+                return new HandlerReply.Rejected(error);
             }
             Approval updatedApproval = APPROVAL.get(context.view(), ref);
             Approval result = updatedApproval == null ? approval : updatedApproval;
-            return new Reply.Accepted(
+            return new HandlerReply.Accepted(
                     ApprovalMutationResponse.newBuilder().setApproval(result),
-                    updatedApproval == null ? Reply.NO_ETAG : Etags.etagOf(result.getMeta()),
+                    updatedApproval == null ? HandlerReply.NO_ETAG : Etags.etagOf(result.getMeta()),
                     result.getMeta().getModRevision());
         }
     }

@@ -54,7 +54,7 @@ public record QueryHandler<Q extends Message>(Q request, CollectingQuery<Q> quer
         @SuppressWarnings("unchecked")
         Q typedRequest = (Q) message;
         // The revision in the page cursor. It is empty for a first page and for requests without pages.
-        OptionalLong revision = Pages.revision(newestView, typedRequest);
+        OptionalLong revision = Pagination.revision(newestView, typedRequest);
         if (revision.isEmpty()) {
             return execute(newestView, typedRequest, memory);
         }

@@ -75,11 +75,11 @@ public record RecordList<T extends Message>(
             Message.Builder response,
             Check check,
             ReadMemory memory) {
-        Pages pages = Pages.of(view, request, page, range, check);
+        Pagination pages = Pagination.of(view, request, page, range, check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        Pages.Page<StoredRecord<T>> recordPage = pages.read(
+        Pagination.Page<StoredRecord<T>> recordPage = pages.read(
                 view,
                 (key, value) -> readIfMatching(view, pages, key, value),
                 StoredRecord::pageBytes,
@@ -102,7 +102,7 @@ public record RecordList<T extends Message>(
         throw new IllegalStateException("this list has no index");
     }
 
-    private @Nullable StoredRecord<T> readIfMatching(StoreView view, Pages pages, byte[] key, byte[] value) {
+    private @Nullable StoredRecord<T> readIfMatching(StoreView view, Pagination pages, byte[] key, byte[] value) {
         byte[] recordKey = key;
         byte[] row = value;
         // The scanned row belongs to an index, so load the record that it refers to.

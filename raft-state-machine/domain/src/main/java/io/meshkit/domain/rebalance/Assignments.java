@@ -189,7 +189,7 @@ final class Assignments {
 
     /** Chooses the owner of a shard that is being served, and that can therefore wait for a short trial. */
     private @Nullable String handOver(ShardLoad shard) {
-        Node best = balancer.assign(shard);
+        BalancedPeer best = balancer.assign(shard);
         if (best == null) {
             return firstOf(healthyGroups, shard);
         }
@@ -213,7 +213,7 @@ final class Assignments {
 
     /** Chooses the owner of a shard that nobody serves. It has nothing to lose even on a failing worker. */
     private @Nullable String place(ShardLoad shard) {
-        Node best = trials.hasDistrusted() ? null : balancer.assign(shard);
+        BalancedPeer best = trials.hasDistrusted() ? null : balancer.assign(shard);
         String owner = best != null ? best.id() : firstOf(healthyGroups, shard);
         return owner != null ? owner : firstOf(List.of(failingNodes), shard);
     }
@@ -221,7 +221,7 @@ final class Assignments {
     /** Gives the shard to a node other than its owner, from the first group that can take it. */
     private @Nullable String firstOf(List<List<String>> groups, ShardLoad shard) {
         for (List<String> group : groups) {
-            Node node = balancer.assign(
+            BalancedPeer node = balancer.assign(
                     shard,
                     group.stream().filter(id -> !id.equals(shard.owner())).toList());
             if (node != null) {
@@ -253,7 +253,7 @@ final class Assignments {
             if (!shard.group().isEmpty()) {
                 balancer.distribution().remove(shard, ownerIndex);
             }
-            Node node = balancer.assign(shard);
+            BalancedPeer node = balancer.assign(shard);
             if (node == null && !shard.group().isEmpty()) {
                 balancer.distribution().add(shard, ownerIndex);
             }
@@ -281,7 +281,7 @@ final class Assignments {
         WorkerFailure ofOwner = snapshot.owners().eligibility(shard.owner()).failure();
         boolean ownerFailsOthers = ofOwner != null && !ofOwner.getShardId().equals(shard.id());
         int failures = shard.failure().getCount();
-        if (!snapshot.waiting().isOver(shard.failedAtMs(), Backoff.ofShard(ownerFailsOthers ? 1 : failures))) {
+        if (!snapshot.waiting().isOver(shard.failedAtMs(), FailureBackoff.ofShard(ownerFailsOthers ? 1 : failures))) {
             return null;
         }
         for (List<String> group : healthyGroups) {
@@ -293,7 +293,7 @@ final class Assignments {
         }
         // All others are failing too. A shard that tried them as quickly would circle during an outage.
         if (!snapshot.waiting()
-                .isOver(shard.failedAtMs(), Backoff.ofShard(failures + ShardFailures.COINCIDENCES_MAX + 1))) {
+                .isOver(shard.failedAtMs(), FailureBackoff.ofShard(failures + ShardFailures.COINCIDENCES_MAX + 1))) {
             return null;
         }
         String owner = firstOf(inconclusive.stream().map(List::of).toList(), shard);
@@ -304,7 +304,7 @@ final class Assignments {
     /** After a common outage, the first worker to recover must not take the shards that the others will retry soon. */
     private boolean hasLongRecovered(String nodeId) {
         NodeInfo node = snapshot.nodeInfo(nodeId);
-        return snapshot.waiting().isOver(node.recoveredAtMs(), Backoff.MIN_MS + node.leaseTtlMs());
+        return snapshot.waiting().isOver(node.recoveredAtMs(), FailureBackoff.MIN_MS + node.leaseTtlMs());
     }
 
     /**

@@ -53,7 +53,7 @@ final class Balancer {
         this.allShards = allShards;
         this.distribution = distribution;
         this.preferences = preferences;
-        this.hasNodesBackingOff = distribution.nodes().stream().anyMatch(Node::isBackingOff);
+        this.hasNodesBackingOff = distribution.nodes().stream().anyMatch(BalancedPeer::isBackingOff);
         this.tolerance = EffectivePolicy.of(policy).tolerance();
         this.scorerWeights = PlacementRules.SCORERS.stream()
                 .mapToDouble(scorer -> policy.getScorerWeightsOrDefault(scorer.id(), scorer.weight()))
@@ -70,19 +70,19 @@ final class Balancer {
      * @return the node, or null if no node can accept the shard
      */
     @Nullable
-    Node assign(ShardLoad shard) {
+    BalancedPeer assign(ShardLoad shard) {
         return place(bestTarget(shard, -1, Double.MAX_VALUE));
     }
 
     /** Like {@link #assign(ShardLoad)}, but chooses among the given nodes, even if they are backing off. */
     @Nullable
-    Node assign(ShardLoad shard, Collection<String> nodeIds) {
+    BalancedPeer assign(ShardLoad shard, Collection<String> nodeIds) {
         List<Integer> targets =
                 nodeIds.stream().map(distribution::indexOf).sorted().toList();
         return place(bestTarget(shard, targets, -1, Double.MAX_VALUE));
     }
 
-    private @Nullable Node place(@Nullable Choice choice) {
+    private @Nullable BalancedPeer place(@Nullable Choice choice) {
         if (choice == null) {
             return null;
         }
@@ -178,8 +178,8 @@ final class Balancer {
     }
 
     private boolean isLessCrowded(int target, int source) {
-        Node from = distribution.nodes().get(source);
-        Node to = distribution.nodes().get(target);
+        BalancedPeer from = distribution.nodes().get(source);
+        BalancedPeer to = distribution.nodes().get(target);
         int zoneSurplus = distribution.countInZone(source) - distribution.countInZone(target);
         boolean keepsZonesEven =
                 zoneSurplus > 0 || from.candidate().zone().equals(to.candidate().zone());
@@ -270,7 +270,7 @@ final class Balancer {
      * without failures, then the smallest. Shards that this run has already moved to the node are left out.
      */
     private List<ShardLoad> shardsToMove(int sourceIndex) {
-        Node node = distribution.nodes().get(sourceIndex);
+        BalancedPeer node = distribution.nodes().get(sourceIndex);
         return distribution.shardsOn(sourceIndex).stream()
                 .filter(shard -> isMovable(shard) && shard.owner().equals(node.id()))
                 // Its back-off decides where a shard goes that fails to start.
@@ -284,7 +284,7 @@ final class Balancer {
                 .toList();
     }
 
-    private static boolean isNear(Node node, ShardLoad shard) {
+    private static boolean isNear(BalancedPeer node, ShardLoad shard) {
         return !shard.locality().isEmpty() && Locality.matchesHint(node.candidate(), shard.locality());
     }
 

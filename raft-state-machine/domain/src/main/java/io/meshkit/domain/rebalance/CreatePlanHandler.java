@@ -6,7 +6,7 @@ import static io.meshkit.domain.shards.ShardKind.SHARD;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Etags;
-import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.shards.Eligibility;
 import io.meshkit.domain.shards.OwnerEligibility;
@@ -70,7 +70,7 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
     }
 
     @Override
-    public Reply decide(CommandContext context, CreateRebalancePlanRequest request) {
+    public HandlerReply decide(CommandContext context, CreateRebalancePlanRequest request) {
         String namespace = request.getNamespace();
         RebalancePlan.Builder plan = newPlan(context, namespace).setForced(request.getForce());
         // Check permissions first, because other errors reveal something about the namespace.
@@ -93,7 +93,7 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
                             + " their current owners, or lower the policy's tolerancePercent.");
         }
         if (refusal != null) {
-            return new Reply.Rejected(refusal);
+            return new HandlerReply.Rejected(refusal);
         }
         // The "evens" flag marks a plan whose moves were computed to even out the load, not named by the caller.
         return store(
@@ -156,7 +156,7 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
     }
 
     /** Adds the plan to the command's pending writes, and removes the oldest finished plans if there are too many. */
-    static Reply store(CommandContext context, RebalancePlan plan) {
+    static HandlerReply store(CommandContext context, RebalancePlan plan) {
         List<RebalancePlan> finishedPlans = Plans.list(context.view(), plan.getNamespace()).stream()
                 .filter(existingPlan -> !Plans.isOpen(existingPlan))
                 .toList();
@@ -167,7 +167,7 @@ final class CreatePlanHandler extends AbstractCommandHandler<CreateRebalancePlan
         var ref = REBALANCE_PLAN.refOf(plan);
         context.create(ref, plan);
         RebalancePlan storedPlan = Objects.requireNonNull(REBALANCE_PLAN.get(context.view(), ref));
-        return new Reply.Accepted(
+        return new HandlerReply.Accepted(
                 RebalancePlanMutationResponse.newBuilder().setRebalancePlan(storedPlan),
                 Etags.etagOf(storedPlan.getMeta()),
                 storedPlan.getMeta().getModRevision());

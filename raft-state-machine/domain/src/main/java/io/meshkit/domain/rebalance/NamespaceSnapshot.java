@@ -64,7 +64,7 @@ final class NamespaceSnapshot {
     private final TreeMap<String, Boolean> expiredHolders = new TreeMap<>();
 
     private final TreeMap<String, NodeInfo> nodeInfoById = new TreeMap<>();
-    private final TreeMap<String, Node> nodes = new TreeMap<>();
+    private final TreeMap<String, BalancedPeer> nodes = new TreeMap<>();
     /** Caches, by node id, whether a node must give up leading its shards. */
     private final TreeMap<String, Boolean> leaderLeaving = new TreeMap<>();
     /** Caches how many shards a node owns in all namespaces. */
@@ -216,7 +216,7 @@ final class NamespaceSnapshot {
 
     /** Creates a balancer that starts from the current assignment. */
     Balancer balancer() {
-        List<Node> result = NodeOrder.sorted(namespace, nodes.values());
+        List<BalancedPeer> result = NodeOrder.sorted(namespace, nodes.values());
         RebalancePolicy storedPolicy = policy.policy();
         return new Balancer(
                 new ShardDistribution(result, shards, omittedWeight()),
@@ -239,11 +239,11 @@ final class NamespaceSnapshot {
         if (isSample()) {
             loads.values().removeIf(load -> load.getCurrentShards() == 0);
         }
-        double totalWeight = Node.acceptingWeight(nodes.values()) + omittedWeight();
+        double totalWeight = BalancedPeer.acceptingWeight(nodes.values()) + omittedWeight();
         List<SimulatedLoad> result = new ArrayList<>();
         loads.forEach((id, load) -> {
             int nodeIndex = proposedDistribution.indexOf(id);
-            Node node = proposedDistribution.nodes().get(nodeIndex);
+            BalancedPeer node = proposedDistribution.nodes().get(nodeIndex);
             result.add(load.setProposedShards(proposedDistribution.count(nodeIndex))
                     .setProposedCapacity(proposedDistribution.load(nodeIndex))
                     .setFairShards(node.acceptsNewShards() ? shards.size() * node.weight() / totalWeight : 0)
@@ -372,7 +372,7 @@ final class NamespaceSnapshot {
 
     private double omittedWeight() {
         return candidates != null && isSample()
-                ? Math.max(0, candidates.acceptingWeight() - Node.acceptingWeight(nodes.values()))
+                ? Math.max(0, candidates.acceptingWeight() - BalancedPeer.acceptingWeight(nodes.values()))
                 : 0;
     }
 
@@ -415,7 +415,7 @@ final class NamespaceSnapshot {
             double health = relativeHealth.health(nodeInfo.health().orElse(PeerHealth.getDefaultInstance()));
             nodes.put(
                     id,
-                    new Node(
+                    new BalancedPeer(
                             new Candidate(id, nodeInfo.weight() * (1 + health) / 2, nodeInfo.region(), nodeInfo.zone()),
                             nodeInfo.capacity() == 0 ? Double.POSITIVE_INFINITY : nodeInfo.capacity(),
                             health,

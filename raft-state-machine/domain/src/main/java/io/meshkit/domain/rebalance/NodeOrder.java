@@ -15,17 +15,17 @@ import java.util.TreeMap;
 final class NodeOrder {
     private NodeOrder() {}
 
-    static List<Node> sorted(String namespace, Collection<Node> nodes) {
-        record Entry(Node node, long hash) {}
+    static List<BalancedPeer> sorted(String namespace, Collection<BalancedPeer> nodes) {
+        record Entry(BalancedPeer node, long hash) {}
         List<Entry> entries = nodes.stream()
                 .map(node ->
                         new Entry(node, XxHash64.hash((namespace + "/" + node.id()).getBytes(StandardCharsets.UTF_8))))
                 .sorted(Comparator.comparingLong(Entry::hash))
                 .toList();
         TreeMap<String, Integer> countByZone = new TreeMap<>();
-        TreeMap<Integer, List<Node>> turns = new TreeMap<>();
+        TreeMap<Integer, List<BalancedPeer>> turns = new TreeMap<>();
         for (Entry entry : entries) {
-            Node node = entry.node();
+            BalancedPeer node = entry.node();
             int turn = node.acceptsNewShards()
                     ? countByZone.merge(node.candidate().zone(), 1, Integer::sum)
                     : Integer.MAX_VALUE;

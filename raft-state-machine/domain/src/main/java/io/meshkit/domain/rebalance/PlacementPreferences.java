@@ -21,12 +21,12 @@ final class PlacementPreferences {
     private @Nullable ShardLoad lastShard;
     private String lastChoice = "";
 
-    PlacementPreferences(RebalancePolicy policy, String namespace, List<Node> nodes, long shards) {
+    PlacementPreferences(RebalancePolicy policy, String namespace, List<BalancedPeer> nodes, long shards) {
         this.namespace = namespace;
         this.nodes = new TreeSet<>(policy.getPreferredNodesList());
         var candidates = nodes.stream()
-                .filter(Node::acceptsNewShards)
-                .map(Node::candidate)
+                .filter(BalancedPeer::acceptsNewShards)
+                .map(BalancedPeer::candidate)
                 .toList();
         this.placer = candidates.isEmpty()
                 ? null

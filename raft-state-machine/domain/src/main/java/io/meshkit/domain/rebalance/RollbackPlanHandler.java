@@ -4,7 +4,7 @@ import static io.meshkit.domain.rebalance.RebalancePlanKind.REBALANCE_PLAN;
 
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.records.RecordHandlerWrapper;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
@@ -48,11 +48,11 @@ final class RollbackPlanHandler extends RecordHandlerWrapper<RollbackRebalancePl
     }
 
     @Override
-    public Reply decide(CommandContext context, RollbackRebalancePlanRequest request) {
+    public HandlerReply decide(CommandContext context, RollbackRebalancePlanRequest request) {
         RebalancePlan plan = REBALANCE_PLAN.get(context.view(), REBALANCE_PLAN.ref(request.getId()));
         // The wrapped handler, defined in the constructor, validates the request and ends the old plan.
-        Reply reply = wrapped.decide(context, request);
-        if (plan == null || reply instanceof Reply.Rejected) {
+        HandlerReply reply = wrapped.decide(context, request);
+        if (plan == null || reply instanceof HandlerReply.Rejected) {
             return reply;
         }
         // Store the reverse plan. "Forced" exempts it from the policy's limits on the number and timing of moves.

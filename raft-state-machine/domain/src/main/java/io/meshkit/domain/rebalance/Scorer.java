@@ -18,7 +18,7 @@ record Scorer(String id, double weight, ToDoubleFunction<Placement> score) {
      * @param distribution the current assignment of shards to nodes
      */
     record Placement(ShardLoad shard, int nodeIndex, ShardDistribution distribution, PlacementPreferences preferences) {
-        Node node() {
+        BalancedPeer node() {
             return distribution.nodes().get(nodeIndex);
         }
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * divided by its weight; the distribution is balanced when all nodes that accept shards have the same. Not thread-safe.
  */
 final class ShardDistribution {
-    private final List<Node> nodes;
+    private final List<BalancedPeer> nodes;
     private final TreeMap<String, Integer> indexById = new TreeMap<>();
     private final double[] loads;
     private final int[] shardCounts;
@@ -42,7 +42,7 @@ final class ShardDistribution {
      *     shards
      * @param omittedWeight the weight of further idle nodes that accept shards, which counts towards the fair load
      */
-    ShardDistribution(List<Node> nodes, List<ShardLoad> shards, double omittedWeight) {
+    ShardDistribution(List<BalancedPeer> nodes, List<ShardLoad> shards, double omittedWeight) {
         this.hasAllNodes = omittedWeight == 0;
         this.nodes = nodes;
         this.loads = new double[nodes.size()];
@@ -80,7 +80,7 @@ final class ShardDistribution {
         }
     }
 
-    List<Node> nodes() {
+    List<BalancedPeer> nodes() {
         return nodes;
     }
 

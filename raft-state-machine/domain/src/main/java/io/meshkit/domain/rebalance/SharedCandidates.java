@@ -15,20 +15,22 @@ import java.util.SortedMap;
 record SharedCandidates(
         OwnerEligibility owners,
         SortedMap<String, NodeInfo> infos,
-        SortedMap<String, Node> nodes,
+        SortedMap<String, BalancedPeer> nodes,
         List<String> order,
         double acceptingWeight) {
     /** The balancer compares no more nodes for a shard. */
     static final int IDLE_MAX = 64;
 
     static SharedCandidates of(
-            OwnerEligibility owners, SortedMap<String, NodeInfo> infos, SortedMap<String, Node> nodes) {
+            OwnerEligibility owners, SortedMap<String, NodeInfo> infos, SortedMap<String, BalancedPeer> nodes) {
         return new SharedCandidates(
                 owners,
                 infos,
                 nodes,
-                NodeOrder.sorted("", nodes.values()).stream().map(Node::id).toList(),
-                Node.acceptingWeight(nodes.values()));
+                NodeOrder.sorted("", nodes.values()).stream()
+                        .map(BalancedPeer::id)
+                        .toList(),
+                BalancedPeer.acceptingWeight(nodes.values()));
     }
 
     /** Returns the first candidates, up to the given number. */

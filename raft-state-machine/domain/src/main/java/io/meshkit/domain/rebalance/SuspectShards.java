@@ -72,7 +72,7 @@ final class SuspectShards {
 
     /** Returns how long a worker must have served other shards, for its crash to tell against this one. */
     private static long provenMs(ShardFailure crash) {
-        return Math.max(Times.ms(crash.getSurvived()), ShardFailures.observationMs(crash)) + Backoff.MIN_MS;
+        return Math.max(Times.ms(crash.getSurvived()), ShardFailures.observationMs(crash)) + FailureBackoff.MIN_MS;
     }
 
     private static long survivedMs(ShardLoad shard) {
@@ -86,7 +86,7 @@ final class SuspectShards {
 
     /** Returns how long to quarantine a suspect that has no owner, or 0. Each further crash lengthens it. */
     long newQuarantineMs(ShardLoad shard) {
-        return causeIds.contains(shard.id()) ? Backoff.ofQuarantine(suspicion(shard)) : 0;
+        return causeIds.contains(shard.id()) ? FailureBackoff.ofQuarantine(suspicion(shard)) : 0;
     }
 
     /**
@@ -118,7 +118,7 @@ final class SuspectShards {
         suspects.stream().filter(this::isBeingObserved).forEach(shard -> free.remove(shard.owner()));
         TreeMap<String, Integer> given = new TreeMap<>();
         for (ShardLoad shard : due) {
-            Node node = free.isEmpty() ? null : balancer.assign(shard, free);
+            BalancedPeer node = free.isEmpty() ? null : balancer.assign(shard, free);
             if (node != null) {
                 owners.put(shard.id(), node.id());
                 if (given.merge(node.id(), 1, Integer::sum) >= groupSize

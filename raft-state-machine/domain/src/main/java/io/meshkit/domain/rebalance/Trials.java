@@ -95,7 +95,7 @@ final class Trials {
                 .toList();
         // One crash may be chance, and must not slow a rollout down.
         this.trialMs = crashes.size() < 2
-                ? Backoff.MIN_MS
+                ? FailureBackoff.MIN_MS
                 : crashes.stream().mapToLong(Trials::outlivedMs).max().orElseThrow();
         boolean hasProven = workers.stream().anyMatch(this::isProven);
         workers.forEach(worker -> states.put(worker.id(), judge(worker, hasProven)));
@@ -126,7 +126,7 @@ final class Trials {
         TreeMap<Long, ShardFailure> byLease = new TreeMap<>();
         for (ShardLoad shard : shards) {
             if (shard.failure().getKind() == ShardFailure.Kind.CRASH
-                    && !waiting.isOver(shard.failedAtMs(), 3 * Backoff.MAX_MS)) {
+                    && !waiting.isOver(shard.failedAtMs(), 3 * FailureBackoff.MAX_MS)) {
                 byLease.merge(
                         shard.failure().getLeaseId(),
                         shard.failure(),
@@ -139,7 +139,7 @@ final class Trials {
     }
 
     private static long outlivedMs(ShardFailure crash) {
-        return Times.ms(crash.getSurvived()) + Backoff.MIN_MS;
+        return Times.ms(crash.getSurvived()) + FailureBackoff.MIN_MS;
     }
 
     /** A crash is noticed one TTL late, so the restart of the process may have registered before that. */
@@ -158,7 +158,7 @@ final class Trials {
         String id = worker.id();
         WorkerFailure failure = owners.eligibility(id).failure();
         if (failure != null) {
-            return backOff(Cause.FAILED, failure.getLastAt(), Backoff.ofWorker(failure));
+            return backOff(Cause.FAILED, failure.getLastAt(), FailureBackoff.ofWorker(failure));
         }
         if (!hasProven) {
             return new Exempt();
@@ -175,7 +175,7 @@ final class Trials {
                 ? backOff(
                         Cause.RESTARTED,
                         lastAt,
-                        Backoff.since(crashes.getFirst().getFailedAt(), lastAt))
+                        FailureBackoff.since(crashes.getFirst().getFailedAt(), lastAt))
                 : new OnTrial(Cause.NEW_AFTER_CRASH);
     }
 
@@ -236,7 +236,7 @@ final class Trials {
 
     /** Returns true if a handover can wait for the worker's trial. The former holder does not stay long when it shuts down. */
     boolean endsSoon(String nodeId) {
-        return trialMs == Backoff.MIN_MS && !isFailing(nodeId) && !usage(nodeId).isLoading;
+        return trialMs == FailureBackoff.MIN_MS && !isFailing(nodeId) && !usage(nodeId).isLoading;
     }
 
     /** Returns how many workers on trial have claimed a shard, and have not failed. */

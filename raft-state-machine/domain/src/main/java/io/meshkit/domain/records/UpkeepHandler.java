@@ -3,7 +3,7 @@ package io.meshkit.domain.records;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.UpkeepResponse;
@@ -41,11 +41,11 @@ public record UpkeepHandler<Q extends Message>(
     }
 
     @Override
-    public Reply decide(CommandContext context, Q request) {
+    public HandlerReply decide(CommandContext context, Q request) {
         ErrorDetail refusal = effect.apply(context, request);
         // The response has no etag, and reports the current revision.
         return refusal == null
-                ? Reply.Accepted.atCurrentRevision(UpkeepResponse.newBuilder(), context)
-                : new Reply.Rejected(refusal);
+                ? HandlerReply.Accepted.atCurrentRevision(UpkeepResponse.newBuilder(), context)
+                : new HandlerReply.Rejected(refusal);
     }
 }

@@ -3,7 +3,7 @@ package io.meshkit.domain.replication;
 import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.validation.Check;
@@ -63,13 +63,13 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
     }
 
     @Override
-    public Reply decide(CommandContext context, PromoteRegionRequest request) {
+    public HandlerReply decide(CommandContext context, PromoteRegionRequest request) {
         // Normally only the primary region may write, but a forced promotion runs in a follower.
         context.region().skipRoleCheck();
         Topology topology = Topology.of(context.view());
         ErrorDetail error = checkPreconditions(context, topology, request);
         if (error != null) {
-            return new Reply.Rejected(error);
+            return new HandlerReply.Rejected(error);
         }
         if (topology.primary().equals(request.getRegion())) {
             return ReplicationCommandHandler.accepted(context, List.of());
@@ -112,7 +112,7 @@ final class PromoteHandler extends AbstractCommandHandler<PromoteRegionRequest> 
         if (failedCheck.isEmpty()) {
             promote(context, topology, request, pauseMs);
         } else if (!request.getOptions().getDryRun()) {
-            return new Reply.Rejected(preflightFailed(request.getRegion(), failedCheck.get()));
+            return new HandlerReply.Rejected(preflightFailed(request.getRegion(), failedCheck.get()));
         }
         return ReplicationCommandHandler.accepted(context, checks);
     }

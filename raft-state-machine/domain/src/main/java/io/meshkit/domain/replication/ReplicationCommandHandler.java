@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Etags;
-import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.ErrorDetail;
@@ -42,11 +42,11 @@ record ReplicationCommandHandler<Q extends Message>(Q requestPrototype, BiConsum
     }
 
     @Override
-    public Reply decide(CommandContext context, Q request) {
+    public HandlerReply decide(CommandContext context, Q request) {
         context.region().skipRoleCheck();
         ErrorDetail error = checkEtag(context);
         error = error == null ? effect.apply(context, request) : error;
-        return error == null ? accepted(context, List.of()) : new Reply.Rejected(error);
+        return error == null ? accepted(context, List.of()) : new HandlerReply.Rejected(error);
     }
 
     /** Returns an error if the replication record fails the request's etag preconditions, otherwise null. */
@@ -60,7 +60,7 @@ record ReplicationCommandHandler<Q extends Message>(Q requestPrototype, BiConsum
     }
 
     /** Returns a successful reply at the current revision. Internal commands get no replication record or etag. */
-    static Reply accepted(CommandContext context, List<PreflightCheck> checks) {
+    static HandlerReply accepted(CommandContext context, List<PreflightCheck> checks) {
         ReplicationMutationResponse.Builder response =
                 ReplicationMutationResponse.newBuilder().addAllChecks(checks);
         String etag = "";
@@ -68,7 +68,7 @@ record ReplicationCommandHandler<Q extends Message>(Q requestPrototype, BiConsum
             response.setReplication(Topology.of(context.view()).record());
             etag = Etags.etagOf(response.getReplication().getMeta());
         }
-        return new Reply.Accepted(response, etag, context.nextRevision() - 1);
+        return new HandlerReply.Accepted(response, etag, context.nextRevision() - 1);
     }
 
     /** Returns an error unless this quorum is the primary region and accepts writes, otherwise null. */

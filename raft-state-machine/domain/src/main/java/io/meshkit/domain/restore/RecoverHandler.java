@@ -9,9 +9,9 @@ import io.meshkit.domain.catalog.RecordKinds;
 import io.meshkit.domain.config.PurgedHashes;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FencingFloor;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Restoration;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.leadership.LeadershipKind;
@@ -73,7 +73,7 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
     }
 
     @Override
-    public Reply decide(CommandContext context, RecoverRequest request) {
+    public HandlerReply decide(CommandContext context, RecoverRequest request) {
         RecoverResponse.Builder response = RecoverResponse.newBuilder();
         // A region that rejoins is not the primary, but the recovery still has to change its records.
         context.region().skipRoleCheck();
@@ -85,7 +85,9 @@ public final class RecoverHandler extends AbstractCommandHandler<RecoverRequest>
             case STEP_NOT_SET -> throw new IllegalStateException("the request has no step, but passed validation");
         }
         // The reply has no etag, and reports the current revision if nothing changed.
-        return error == null ? Reply.Accepted.atCurrentRevision(response, context) : new Reply.Rejected(error);
+        return error == null
+                ? HandlerReply.Accepted.atCurrentRevision(response, context)
+                : new HandlerReply.Rejected(error);
     }
 
     private static void load(CommandContext context, RecoverLoad part) {

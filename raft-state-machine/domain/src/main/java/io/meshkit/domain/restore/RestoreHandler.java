@@ -5,10 +5,10 @@ import io.meshkit.domain.config.RestoredDocuments;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.FencingFloor;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RegionContext;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Restoration;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.records.AbstractCommandHandler;
@@ -100,13 +100,13 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
     }
 
     @Override
-    public Reply decide(CommandContext context, RestoreRequest request) {
+    public HandlerReply decide(CommandContext context, RestoreRequest request) {
         return switch (request.getStepCase()) {
             case BEGIN -> begin(context, request.getRestoreId(), request.getBegin());
             case PART -> applyPart(context, request.getRestoreId(), request.getPart());
             case CHECK -> {
                 ErrorDetail refusal = RestoredDocuments.check(context, request.getCheck());
-                yield refusal == null ? accepted(context, 0, 0) : new Reply.Rejected(refusal);
+                yield refusal == null ? accepted(context, 0, 0) : new HandlerReply.Rejected(refusal);
             }
             case FINISH ->
                 finish(context, request.getRestoreId(), request.getFinish().getParts());
@@ -114,13 +114,13 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         };
     }
 
-    private static Reply begin(CommandContext context, String id, RestoreBegin begin) {
+    private static HandlerReply begin(CommandContext context, String id, RestoreBegin begin) {
         Restoration restoration = context.restoration();
         RestoreRow interruptedRestore = restoration.restoreProgress();
         boolean supportsRecovery = context.featureLevel() >= FeatureLevel.RECOVERY;
         ErrorDetail error = checkCanBegin(context, begin);
         if (error != null) {
-            return new Reply.Rejected(error);
+            return new HandlerReply.Rejected(error);
         }
         // "Settled at" is the time by which all earlier leases have expired, so that the restore may finish.
         RestoreRow.Builder row = RestoreRow.newBuilder()
@@ -245,7 +245,7 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         return longestTtlMs[0];
     }
 
-    private static Reply applyPart(CommandContext context, String id, RestorePart part) {
+    private static HandlerReply applyPart(CommandContext context, String id, RestorePart part) {
         Restoration restoration = context.restoration();
         RestoreRow runningRestore = restoration.restoreProgress();
         ErrorDetail error = checkSequence(runningRestore, id, part.getNumber() - 1);
@@ -276,7 +276,7 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
         return accepted(context, records, 0);
     }
 
-    private static Reply finish(CommandContext context, String id, long parts) {
+    private static HandlerReply finish(CommandContext context, String id, long parts) {
         Restoration restoration = context.restoration();
         RestoreRow runningRestore = restoration.restoreProgress();
         ErrorDetail error = checkSequence(runningRestore, id, parts);
@@ -311,11 +311,11 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
                         "Start the restore again.");
     }
 
-    private static Reply rejected(@Nullable ErrorDetail error) {
+    private static HandlerReply rejected(@Nullable ErrorDetail error) {
         if (error == null) {
             throw new IllegalStateException("a rejection requires an error");
         }
-        return new Reply.Rejected(error);
+        return new HandlerReply.Rejected(error);
     }
 
     /**
@@ -324,12 +324,12 @@ public final class RestoreHandler extends AbstractCommandHandler<RestoreRequest>
      * @param records the number of records restored so far
      * @param waitMs how long the client must wait before it repeats FINISH, or 0
      */
-    private static Reply accepted(CommandContext context, long records, long waitMs) {
+    private static HandlerReply accepted(CommandContext context, long records, long waitMs) {
         RestoreRow runningRestore = context.restoration().restoreProgress();
         RestoreResponse.Builder response = RestoreResponse.newBuilder()
                 .setRecords(records)
                 .setWaitMs(waitMs)
                 .setAccessSkipped(runningRestore != null && runningRestore.getSkipsAccess());
-        return Reply.Accepted.atCurrentRevision(response, context);
+        return HandlerReply.Accepted.atCurrentRevision(response, context);
     }
 }

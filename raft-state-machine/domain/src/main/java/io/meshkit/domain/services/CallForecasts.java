@@ -90,7 +90,7 @@ public final class CallForecasts {
         return services.values();
     }
 
-    private static List<String> compare(ResolvedService before, ResolvedService after) {
+    private static List<String> compare(ServiceResolution before, ServiceResolution after) {
         String service = "service " + after.service().getName();
         if (getsCalls(before) && !getsCalls(after)) {
             return List.of(service + " would get no calls, because it has no other available instance");
@@ -102,7 +102,7 @@ public final class CallForecasts {
                 .toList();
     }
 
-    private static boolean getsCalls(ResolvedService resolution) {
+    private static boolean getsCalls(ServiceResolution resolution) {
         return !resolution.orWithSuspects().servingByDefault().isEmpty();
     }
 }

@@ -35,17 +35,17 @@ import java.util.stream.Collectors;
 public final class ServiceFindings {
     private static final int NAMES_SHOWN = 3;
 
-    private final ResolvedService resolution;
+    private final ServiceResolution resolution;
     private final Service service;
     private final List<ServiceFinding> collectedFindings = new ArrayList<>();
 
-    private ServiceFindings(ResolvedService resolution) {
+    private ServiceFindings(ServiceResolution resolution) {
         this.resolution = resolution;
         this.service = resolution.service();
     }
 
     /** Returns the findings that need no comparison with other services. */
-    public static List<ServiceFinding> diagnose(ResolvedService resolution) {
+    public static List<ServiceFinding> diagnose(ServiceResolution resolution) {
         ServiceFindings findings = new ServiceFindings(resolution);
         // Host names ignore case, and another service whose name differs only in case already has this host name.
         if (resolution.isNameTaken()) {
@@ -71,11 +71,11 @@ public final class ServiceFindings {
      * Returns a finding for each explicitly defined service that shares an address with another. Every peer role also
      * implies a service; those are ignored, because explicit services are meant to select from their peers.
      */
-    public static SortedMap<String, ServiceFinding> overlaps(Collection<ResolvedService> services) {
+    public static SortedMap<String, ServiceFinding> overlaps(Collection<ServiceResolution> services) {
         TreeMap<String, String> firstByAddress = new TreeMap<>();
         TreeMap<String, TreeSet<String>> overlapsByService = new TreeMap<>();
-        for (ResolvedService resolution :
-                services.stream().filter(ResolvedService::hasRecord).toList()) {
+        for (ServiceResolution resolution :
+                services.stream().filter(ServiceResolution::hasRecord).toList()) {
             String name = resolution.service().getName();
             for (ServiceInstance instance : resolution.serving()) {
                 String first = firstByAddress.putIfAbsent(instance.target().toString(), name);
@@ -99,7 +99,7 @@ public final class ServiceFindings {
     }
 
     /** A service that has only ever run in passive clusters is meant to, because new clusters are passive. */
-    static List<String> describePassiveCalls(ResolvedService resolution) {
+    static List<String> describePassiveCalls(ServiceResolution resolution) {
         ClusterOrder clusters = resolution.clusters();
         List<String> ids = resolution.instances().stream()
                 .filter(instance -> !instance.stopped())
@@ -149,17 +149,17 @@ public final class ServiceFindings {
     }
 
     private void checkEndpoints() {
-        TreeMap<ResolvedService.Exclusion, List<String>> peerIdsByExclusion =
-                new TreeMap<>(Comparator.comparing(ResolvedService.Exclusion::reason));
+        TreeMap<ServiceResolution.Exclusion, List<String>> peerIdsByExclusion =
+                new TreeMap<>(Comparator.comparing(ServiceResolution.Exclusion::reason));
         for (ServiceInstance instance : resolution.instances()) {
             // Why the peer receives no calls, or null. An exclusion has a finding only if it indicates a
             // misconfiguration.
-            ResolvedService.Exclusion exclusion = resolution.exclusionOf(instance);
+            ServiceResolution.Exclusion exclusion = resolution.exclusionOf(instance);
             if (exclusion != null && !instance.stopped()) {
                 // Groups the peers that are down by reason alone, without their individual messages.
                 PeerDown down = instance.down();
                 if (down != null) {
-                    exclusion = new ResolvedService.Exclusion(
+                    exclusion = new ServiceResolution.Exclusion(
                             DownReasons.describe(down.toBuilder().clearMessage().build()), null);
                 }
                 peerIdsByExclusion

@@ -56,7 +56,7 @@ public final class ServiceQueries {
                 .isClean()) {
             return RecordLookup.invalidRequest(check);
         }
-        ResolvedService resolution = ServiceSources.resolve(view, request.getName(), memory);
+        ServiceResolution resolution = ServiceSources.resolve(view, request.getName(), memory);
         if (resolution == null) {
             return new QueryResult.Refused(ServiceNames.notFound(request.getName()));
         }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
  * it evenly among those with the best priority.
  */
 public final class ServiceShares {
-    private final ResolvedService resolution;
+    private final ServiceResolution resolution;
     private final TreeMap<String, List<ServiceInstance>> calledBySubset = new TreeMap<>();
     private final TreeMap<String, Double> sharesByPeer = new TreeMap<>();
     private final double totalWeight;
 
-    public ServiceShares(ResolvedService service, Location client) {
+    public ServiceShares(ServiceResolution service, Location client) {
         resolution = service.orWithSuspects();
         for (String subset : resolution.subsets()) {
             resolution.priorities(resolution.serving(subset), client).stream()

@@ -30,19 +30,19 @@ public final class ServiceSources {
     private ServiceSources() {}
 
     /** Resolves the service, or returns null if no service record and no peer role has that name. */
-    public static @Nullable ResolvedService resolve(StoreView view, String name, ReadMemory memory) {
+    public static @Nullable ServiceResolution resolve(StoreView view, String name, ReadMemory memory) {
         Service record = SERVICE.get(view, SERVICE.ref(name));
-        ResolvedService resolution =
+        ServiceResolution resolution =
                 resolve(view, record == null ? ServiceSelector.ofRole(name) : new ServiceSelector(record), memory);
         return record == null && resolution.instances().isEmpty() ? null : resolution;
     }
 
     /** Resolves a record that need not be stored. */
-    public static ResolvedService resolve(StoreView view, Service record, ReadMemory memory) {
+    public static ServiceResolution resolve(StoreView view, Service record, ReadMemory memory) {
         return resolve(view, new ServiceSelector(record), memory);
     }
 
-    private static ResolvedService resolve(StoreView view, ServiceSelector selector, ReadMemory memory) {
+    private static ServiceResolution resolve(StoreView view, ServiceSelector selector, ReadMemory memory) {
         String name = selector.service().getName();
         SortedMap<String, String> holders = holders(view, selector.service().getShardNamespace());
         TreeSet<String> holderIds = new TreeSet<>(holders.values());
@@ -58,7 +58,7 @@ public final class ServiceSources {
 
         // DNS ignores case, so another service whose name differs only in case may own this DNS name.
         String dnsServiceName = DnsNames.resolve(view, name);
-        return new ResolvedService(
+        return new ServiceResolution(
                 selector.service(),
                 instances,
                 members -> clusters.order(view, members),

@@ -14,7 +14,7 @@ public final class ServiceSummaries {
     private ServiceSummaries() {}
 
     /** A service is healthy only if all of its instances are, apart from those that were stopped on purpose. */
-    public static StateSummary of(ResolvedService resolution) {
+    public static StateSummary of(ServiceResolution resolution) {
         int stopped = resolution.stoppedCount();
         int expected = resolution.instances().size() - stopped;
         if (expected == 0 && stopped > 0) {
@@ -47,7 +47,7 @@ public final class ServiceSummaries {
     }
 
     /** Returns the advertised endpoints for a client at that location, each with its summary and share. */
-    static List<ServiceEndpoint> endpoints(ResolvedService resolution, Location client, ServiceShares shares) {
+    static List<ServiceEndpoint> endpoints(ServiceResolution resolution, Location client, ServiceShares shares) {
         TreeMap<String, ServiceInstance> instances = new TreeMap<>();
         resolution.instances().forEach(instance -> instances.put(instance.peerId(), instance));
         TreeMap<String, ServiceInstance> bestBySubset = new TreeMap<>();
@@ -68,7 +68,7 @@ public final class ServiceSummaries {
     }
 
     private static StateSummary.Builder summarize(
-            ResolvedService resolution,
+            ServiceResolution resolution,
             Location client,
             ServiceEndpoint endpoint,
             ServiceInstance instance,
@@ -90,9 +90,9 @@ public final class ServiceSummaries {
         return (standby ? summary.setState("standby") : summary).setNeedsAttention(!instance.healthy());
     }
 
-    /** Names the first rule of {@link ResolvedService#priorities} by which the instance ranks below the best one. */
+    /** Names the first rule of {@link ServiceResolution#priorities} by which the instance ranks below the best one. */
     private static String standbyReason(
-            ResolvedService resolution, Location client, ServiceInstance instance, ServiceInstance best) {
+            ServiceResolution resolution, Location client, ServiceInstance instance, ServiceInstance best) {
         if (instance.healthy() != best.healthy()) {
             return "it reports errors or overload";
         }

@@ -9,9 +9,9 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -130,9 +130,9 @@ public final class HoldHandlers {
         }
 
         @Override
-        public Reply decide(CommandContext context, Q request) {
-            Reply reply = worker.decide(context, request);
-            if (reply instanceof Reply.Accepted accepted) {
+        public HandlerReply decide(CommandContext context, Q request) {
+            HandlerReply reply = worker.decide(context, request);
+            if (reply instanceof HandlerReply.Accepted accepted) {
                 shardActions.apply(context, request, (ShardClaimsResponse.Builder) accepted.response());
             }
             return reply;

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.StateRows;
-import io.meshkit.domain.query.Pages;
+import io.meshkit.domain.query.Pagination;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.Range;
@@ -73,14 +73,14 @@ public final class ShardDiffs {
         }
         // The journal rows of the revisions (from, to], in ascending order.
         Range range = new Range(Tables.JOURNAL, RowKeys.journal(from + 1), RowKeys.journal(to + 1), false);
-        Pages pages = Pages.of(view, request, request.getPage(), range, check);
+        Pagination pages = Pagination.of(view, request, request.getPage(), range, check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
         JournalFilter blocks = new JournalFilter(view)
                 .require(Field.KIND, ShardKind.SHARD.name())
                 .require(Field.NAMESPACE, request.getNamespace());
-        Pages.Page<DiffShardsResponse> page = pages.readJournal(
+        Pagination.Page<DiffShardsResponse> page = pages.readJournal(
                 view,
                 part -> part.scan(blocks),
                 entry -> diffsInEntry(view, filter, entry),

@@ -4,7 +4,7 @@ import static io.meshkit.domain.shards.ShardKind.SHARD;
 
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.query.Filters;
-import io.meshkit.domain.query.Pages;
+import io.meshkit.domain.query.Pagination;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QueryResult;
 import io.meshkit.domain.query.Range;
@@ -110,7 +110,7 @@ public final class ShardQueries {
         List<byte[]> prefixes = indexPrefixes(view, request).stream()
                 .map(prefix -> withNamespace(prefix, namespace))
                 .toList();
-        return Pages.narrowestIndex(view, request, prefixes)
+        return Pagination.narrowestIndex(view, request, prefixes)
                 .orElseGet(() -> Range.prefix(Tables.RECORDS, withNamespace(new byte[] {RowKeys.SHARD}, namespace)));
     }
 
@@ -154,7 +154,7 @@ public final class ShardQueries {
         }
         Range range =
                 Range.prefix(Tables.HISTORY, ShardKind.historyPrefix(request.getNamespace(), request.getShardId()));
-        Pages pages = Pages.of(view, request, request.getPage(), range, check);
+        Pagination pages = Pagination.of(view, request, request.getPage(), range, check);
         if (!check.isClean()) {
             return RecordLookup.invalidRequest(check);
         }
@@ -162,7 +162,8 @@ public final class ShardQueries {
             return new QueryResult.Refused(
                     Errors.notFound("shard", request.getNamespace() + "/" + request.getShardId()));
         }
-        Pages.Page<ShardHistory> page = pages.read(view, (key, value) -> Bytes.parse(ShardHistory.parser(), value));
+        Pagination.Page<ShardHistory> page =
+                pages.read(view, (key, value) -> Bytes.parse(ShardHistory.parser(), value));
         return new QueryResult.Answered(ListShardHistoryResponse.newBuilder()
                 .addAllHistory(page.items())
                 .setNextCursor(page.nextCursor())

@@ -33,7 +33,7 @@ import java.util.TreeSet;
 /**
  * Serves SimulateShards, which shows which nodes would own the shards of a namespace under a placement strategy. The
  * nodes come from the request, or else are the active registered peers. This class validates the request and bounds its
- * cost; {@link Simulation} computes the result.
+ * cost; {@link PlacementSimulation} computes the result.
  */
 public final class SimulationQueries {
     /** The heap of a shard or a node with its part of the response, without their texts. */
@@ -95,7 +95,7 @@ public final class SimulationQueries {
                     "Specify fewer peers."));
         }
         return new QueryResult.Answered(
-                new Simulation(strategy.orElseThrow(), candidates, request.getNamespace(), shards)
+                new PlacementSimulation(strategy.orElseThrow(), candidates, request.getNamespace(), shards)
                         .run(request.getChangesOnly()));
     }
 

@@ -2,8 +2,8 @@ package io.meshkit.domain.time;
 
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.LogTime;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Restoration;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.validation.Check;
@@ -38,12 +38,12 @@ public final class RewindHandler extends AbstractCommandHandler<RewindLogTimeReq
     }
 
     @Override
-    public Reply decide(CommandContext context, RewindLogTimeRequest request) {
+    public HandlerReply decide(CommandContext context, RewindLogTimeRequest request) {
         boolean correctsDeadlines = context.featureLevel() >= FeatureLevel.DEADLINES;
         ErrorDetail restoreInProgressError =
                 Restoration.checkNotRestoring(context.restoration().restoreProgress());
         if (restoreInProgressError != null && !correctsDeadlines) {
-            return new Reply.Rejected(restoreInProgressError);
+            return new HandlerReply.Rejected(restoreInProgressError);
         }
         long aheadMs = context.timeMs() - request.getTimeMs();
         LogTime.rewind(context, request.getTimeMs());
@@ -51,6 +51,6 @@ public final class RewindHandler extends AbstractCommandHandler<RewindLogTimeReq
             DeadlineCorrector.correctMetaRows(context, aheadMs);
         }
         // No record changes, so the reply has no etag and reports the current revision.
-        return Reply.Accepted.atCurrentRevision(UpkeepResponse.newBuilder(), context);
+        return HandlerReply.Accepted.atCurrentRevision(UpkeepResponse.newBuilder(), context);
     }
 }

@@ -6,9 +6,9 @@ import io.meshkit.api.internal.Quantities;
 import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.Authorization;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.HandlerReply;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordHandler.Step;
-import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.AbstractCommandHandler;
 import io.meshkit.domain.rpc.Requests;
 import io.meshkit.domain.validation.Check;
@@ -85,7 +85,7 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
     }
 
     @Override
-    public Reply decide(CommandContext context, TransactRequest request) {
+    public HandlerReply decide(CommandContext context, TransactRequest request) {
         TransactResponse.Builder response = TransactResponse.newBuilder();
         long responseBytes = 0;
         Step lastNoOpStep = null;
@@ -100,7 +100,7 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
                     : applyOperation(handler, context, operation);
             lastNoOpStep = context.changedBytes() == changedBytes ? step : null;
             if (step instanceof Step.Refused(ErrorDetail error) && Authorization.isForbidden(error)) {
-                return new Reply.Rejected(withOperationIndex(i, error));
+                return new HandlerReply.Rejected(withOperationIndex(i, error));
             }
             if (referenceError != null) {
                 // Remembers the permission error and continues; the command is rejected with it after this handler
@@ -123,13 +123,13 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
                 return rejectAt(context, request, i, tooLarge(context.limits().transactionBytesMax()));
             }
         }
-        return Reply.Accepted.atCurrentRevision(response, context);
+        return HandlerReply.Accepted.atCurrentRevision(response, context);
     }
 
     /**
      * Rejects the transaction, but first checks the remaining operations, because a permission error takes precedence.
      */
-    private Reply rejectAt(CommandContext context, TransactRequest request, int index, ErrorDetail error) {
+    private HandlerReply rejectAt(CommandContext context, TransactRequest request, int index, ErrorDetail error) {
         TreeSet<byte[]> seenRecordKeys = new TreeSet<>(Arrays::compare);
         for (int i = index; i < request.getOperationsCount(); i++) {
             Message operation = operation(request, i);
@@ -145,7 +145,7 @@ public final class TransactHandler extends AbstractCommandHandler<TransactReques
                 break;
             }
         }
-        return new Reply.Rejected(withOperationIndex(index, error));
+        return new HandlerReply.Rejected(withOperationIndex(index, error));
     }
 
     private static Message operation(TransactRequest request, int index) {

@@ -23,12 +23,12 @@ import net.jqwik.api.constraints.LongRange;
 class BalancerProperties {
     private static final RebalancePolicy POLICY = RebalancePolicy.getDefaultInstance();
 
-    private static List<Node> nodes(int count, Random random, boolean weighted, int capacity) {
-        List<Node> nodes = new ArrayList<>();
+    private static List<BalancedPeer> nodes(int count, Random random, boolean weighted, int capacity) {
+        List<BalancedPeer> nodes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             double weight = weighted ? 1 + random.nextInt(4) : 1;
             boolean takes = i == 0 || random.nextInt(8) != 0;
-            nodes.add(new Node(
+            nodes.add(new BalancedPeer(
                     new Candidate(String.format("n%04d", i), weight, "r", "z" + i % 3),
                     capacity,
                     1,
@@ -39,7 +39,7 @@ class BalancerProperties {
         return nodes;
     }
 
-    private static Balancer balancer(List<Node> nodes, List<ShardLoad> slots) {
+    private static Balancer balancer(List<BalancedPeer> nodes, List<ShardLoad> slots) {
         return new Balancer(
                 new ShardDistribution(nodes, slots, 0),
                 new PlacementPreferences(POLICY, "ns", nodes, slots.size()),
@@ -73,7 +73,7 @@ class BalancerProperties {
             @ForAll @IntRange(min = 1, max = 400) int shards,
             @ForAll @LongRange(min = 0, max = 1_000_000) long seed) {
         Random random = new Random(seed);
-        List<Node> nodes = nodes(nodeCount, random, false, Integer.MAX_VALUE);
+        List<BalancedPeer> nodes = nodes(nodeCount, random, false, Integer.MAX_VALUE);
         List<ShardLoad> slots = new ArrayList<>();
         // Some nodes have most of the shards, as after nodes have joined.
         int crowded = 1 + random.nextInt(nodeCount);
@@ -111,7 +111,7 @@ class BalancerProperties {
             @ForAll @LongRange(min = 0, max = 1_000_000) long seed) {
         Random random = new Random(seed);
         int capacity = 20;
-        List<Node> nodes = nodes(nodeCount, random, true, capacity);
+        List<BalancedPeer> nodes = nodes(nodeCount, random, true, capacity);
         List<ShardLoad> slots = new ArrayList<>();
         for (int i = 0; i < shards; i++) {
             String group = random.nextBoolean() ? "" : "g" + random.nextInt(shards);
@@ -120,7 +120,7 @@ class BalancerProperties {
         Balancer balancer = balancer(nodes, slots);
         List<ShardLoad> placed = new ArrayList<>();
         for (ShardLoad slot : slots) {
-            Node node = balancer.assign(slot);
+            BalancedPeer node = balancer.assign(slot);
             if (node != null) {
                 placed.add(new ShardLoad(
                         slot.id(),

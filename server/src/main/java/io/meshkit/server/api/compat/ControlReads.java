@@ -80,7 +80,7 @@ final class ControlReads {
                 page -> page.getDiffsList().stream(),
                 "Narrow the range, or use the paginated endpoint /meshkit/shards/diff",
                 deadline);
-        return ShardFeed.withResumablePositions(diffs);
+        return ShardDiffStream.withResumablePositions(diffs);
     }
 
     SimulateShardsResponse simulate(SimulateShardsRequest request, Deadline deadline) {

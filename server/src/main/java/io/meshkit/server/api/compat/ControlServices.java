@@ -100,7 +100,7 @@ public final class ControlServices {
                                 WatchRpcHandlers.encoded(WatchServiceGrpc.getWatchShardsMethod()),
                                 (ShardWatchRequest request) -> filter(request).toWatchRequest(request.getResumeToken()),
                                 request -> {
-                                    ShardFeed feed = new ShardFeed();
+                                    ShardDiffStream feed = new ShardDiffStream();
                                     return message -> feed.translate(message).stream()
                                             .map(LegacyGrpcMessages::toNotification)
                                             .toList();
@@ -145,7 +145,7 @@ public final class ControlServices {
                                                 request.getSearch())
                                         .toWatchRequest(request.getResumeToken()),
                                 request -> {
-                                    ShardFeed feed = new ShardFeed();
+                                    ShardDiffStream feed = new ShardDiffStream();
                                     return message -> feed.translate(message).stream()
                                             .filter(ShardDiff::hasCurrent)
                                             .map(ControlServices::toServerSentEvent)

@@ -11,7 +11,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.server.api.watch.WatchRpcHandlers;
 import io.meshkit.v1.WatchResponse;
 import io.omnirelay.transport.EncodedMessage;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +83,7 @@ final class LegacyWatchHandler<Q, R> implements ServerCallHandler<Q, R> {
                 watch.onHalfClose();
                 return;
             }
-            Errors.close(call, rejection);
+            GrpcErrors.close(call, rejection);
         }
 
         @Override

@@ -3,11 +3,11 @@ package io.meshkit.server.api.policy;
 import io.meshkit.server.runtime.config.ConfigException;
 import io.meshkit.server.runtime.config.ServerConfig;
 import io.omnirelay.transport.policy.Categories;
-import io.omnirelay.transport.policy.Endpoint;
-import io.omnirelay.transport.policy.Finding;
-import io.omnirelay.transport.policy.Finding.Severity;
 import io.omnirelay.transport.policy.PolicyDocument;
+import io.omnirelay.transport.policy.PolicyEndpoint;
 import io.omnirelay.transport.policy.PolicyEvaluator;
+import io.omnirelay.transport.policy.PolicyFinding;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import java.time.Instant;
 import java.util.List;
 
@@ -21,7 +21,7 @@ public final class HostPolicy {
 
     /** Evaluates the policy, and returns all findings without throwing. */
     public static PolicyEvaluator.Result evaluate(PolicyDocument document, boolean http3, Instant now) {
-        List<Endpoint> endpoints = PolicyEndpoints.of(http3);
+        List<PolicyEndpoint> endpoints = PolicyEndpoints.of(http3);
         return PolicyEvaluator.evaluate(document, Categories.defaults(), endpoints, Severity.ERROR, now);
     }
 
@@ -33,7 +33,7 @@ public final class HostPolicy {
     public static PolicyEvaluator.Result requireValid(ServerConfig config, Instant now) throws ConfigException {
         PolicyEvaluator.Result result =
                 evaluate(config.transportPolicy().document(), config.http3().enabled(), now);
-        List<Finding> violations = result.evaluation().violations();
+        List<PolicyFinding> violations = result.evaluation().violations();
         if (!violations.isEmpty()) {
             throw new ConfigException(violations.stream()
                     .map(violation -> "transport-policy: " + violation)

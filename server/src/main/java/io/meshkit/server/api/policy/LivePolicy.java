@@ -8,13 +8,13 @@ import io.meshkit.server.runtime.config.ServerConfig;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.ConfigDocument;
 import io.omnirelay.transport.policy.Categories;
-import io.omnirelay.transport.policy.Endpoint;
-import io.omnirelay.transport.policy.Finding;
-import io.omnirelay.transport.policy.Finding.Severity;
 import io.omnirelay.transport.policy.PolicyDocument;
+import io.omnirelay.transport.policy.PolicyEndpoint;
 import io.omnirelay.transport.policy.PolicyEvaluator;
-import io.omnirelay.transport.policy.PolicyGate;
+import io.omnirelay.transport.policy.PolicyFinding;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import io.omnirelay.transport.policy.PolicyReader;
+import io.omnirelay.transport.policy.TransportPolicyGate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +39,8 @@ public final class LivePolicy implements ApplyListener {
     private static final String IGNORED = "ignored";
 
     private volatile ServerConfig.Policy hostPolicy;
-    private final List<Endpoint> endpoints;
-    private final PolicyGate gate;
+    private final List<PolicyEndpoint> endpoints;
+    private final TransportPolicyGate gate;
     private final PolicyMetrics metrics;
     private final Executor executor;
     private final LongSupplier clockMs;
@@ -57,7 +57,7 @@ public final class LivePolicy implements ApplyListener {
     public LivePolicy(
             ServerConfig.Policy hostPolicy,
             boolean http3,
-            PolicyGate gate,
+            TransportPolicyGate gate,
             PolicyMetrics metrics,
             Replica replica,
             Executor executor,
@@ -86,7 +86,7 @@ public final class LivePolicy implements ApplyListener {
         ServerConfig.Policy previousPolicy = hostPolicy;
         boolean wasIgnored = documentState.equals(IGNORED);
         hostPolicy = next;
-        List<Finding> violations = reload();
+        List<PolicyFinding> violations = reload();
         if (!violations.isEmpty() && wasIgnored) {
             // The document was already being ignored, so it must not block this change.
             apply(PolicyDocument.EMPTY, List.of(), IGNORED);
@@ -128,7 +128,7 @@ public final class LivePolicy implements ApplyListener {
     }
 
     /** Reads and applies the document. Returns the violations that prevented that, if any. */
-    private synchronized List<Finding> reload() {
+    private synchronized List<PolicyFinding> reload() {
         ConfigDocument document;
         try (StoreSnapshot snapshot = replica.snapshot()) {
             document = ConfigKind.CONFIG.get(snapshot, ConfigKind.CONFIG.ref(PolicyRule.DOCUMENT));
@@ -153,14 +153,14 @@ public final class LivePolicy implements ApplyListener {
      * Enforces the host policy combined with the document and enters the given state, unless there are violations,
      * which it returns.
      */
-    private List<Finding> apply(PolicyDocument liveDocument, List<Finding> parseFindings, String next) {
+    private List<PolicyFinding> apply(PolicyDocument liveDocument, List<PolicyFinding> parseFindings, String next) {
         PolicyEvaluator.Result result = PolicyEvaluator.evaluate(
                 hostPolicy.document().and(liveDocument),
                 Categories.defaults(),
                 endpoints,
                 Severity.WARNING,
                 Instant.ofEpochMilli(clockMs.getAsLong()));
-        List<Finding> violations = new ArrayList<>(parseFindings);
+        List<PolicyFinding> violations = new ArrayList<>(parseFindings);
         result.evaluation().violations().stream()
                 // An expired policy exception (a temporary exemption) is not a violation; it just stops applying.
                 .filter(finding -> !finding.rule().equals("exception-expired"))
@@ -172,7 +172,7 @@ public final class LivePolicy implements ApplyListener {
                             + " document or the settings. The rules are explained in"
                             + " docs/reference/transport.md#rules",
                     PolicyRule.DOCUMENT,
-                    violations.stream().map(Finding::rule).toList());
+                    violations.stream().map(PolicyFinding::rule).toList());
             metrics.recordIgnoredDocument();
             documentState = IGNORED;
             return violations;

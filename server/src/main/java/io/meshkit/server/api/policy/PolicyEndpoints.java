@@ -5,8 +5,8 @@ import io.meshkit.v1.SettingsServiceGrpc;
 import io.meshkit.v1.TransportServiceGrpc;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 import io.omnirelay.transport.policy.Categories;
-import io.omnirelay.transport.policy.Endpoint;
-import io.omnirelay.transport.policy.TransportKind;
+import io.omnirelay.transport.policy.PolicyEndpoint;
+import io.omnirelay.transport.policy.PolicyTransport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,26 +43,27 @@ public final class PolicyEndpoints {
      *
      * @param http3 whether HTTP/3 is served
      */
-    public static List<Endpoint> of(boolean http3) {
-        List<TransportKind> http = http3
-                ? List.of(TransportKind.HTTP3, TransportKind.HTTP2, TransportKind.HTTP1)
-                : List.of(TransportKind.HTTP2, TransportKind.HTTP1);
-        List<TransportKind> grpc =
-                http3 ? List.of(TransportKind.GRPC_H3, TransportKind.GRPC) : List.of(TransportKind.GRPC);
-        List<TransportKind> allTransports = new ArrayList<>(http);
+    public static List<PolicyEndpoint> of(boolean http3) {
+        List<PolicyTransport> http = http3
+                ? List.of(PolicyTransport.HTTP3, PolicyTransport.HTTP2, PolicyTransport.HTTP1)
+                : List.of(PolicyTransport.HTTP2, PolicyTransport.HTTP1);
+        List<PolicyTransport> grpc =
+                http3 ? List.of(PolicyTransport.GRPC_H3, PolicyTransport.GRPC) : List.of(PolicyTransport.GRPC);
+        List<PolicyTransport> allTransports = new ArrayList<>(http);
         allTransports.addAll(grpc);
-        List<Endpoint> endpoints = new ArrayList<>();
-        Contract.SERVICES.forEach(service -> endpoints.add(new Endpoint(
+        List<PolicyEndpoint> endpoints = new ArrayList<>();
+        Contract.SERVICES.forEach(service -> endpoints.add(new PolicyEndpoint(
                 service.getName(),
                 DIAGNOSTIC_SERVICES.contains(service.getName()) ? Categories.DIAGNOSTICS : Categories.CONTROL_PLANE,
                 allTransports,
                 List.of(Encoding.PROTOBUF, Encoding.JSON))));
-        endpoints.add(new Endpoint(REFLECTION, Categories.DIAGNOSTICS, grpc, List.of(Encoding.PROTOBUF)));
-        ROUTES.forEach(path -> endpoints.add(new Endpoint(path, Categories.DIAGNOSTICS, http, List.of(Encoding.RAW))));
+        endpoints.add(new PolicyEndpoint(REFLECTION, Categories.DIAGNOSTICS, grpc, List.of(Encoding.PROTOBUF)));
+        ROUTES.forEach(
+                path -> endpoints.add(new PolicyEndpoint(path, Categories.DIAGNOSTICS, http, List.of(Encoding.RAW))));
         // The two internal ports, on which members replicate the log and call each other.
         for (String port : List.of("raft", "node")) {
-            endpoints.add(
-                    new Endpoint(port, Categories.INTERNAL, List.of(TransportKind.GRPC), List.of(Encoding.PROTOBUF)));
+            endpoints.add(new PolicyEndpoint(
+                    port, Categories.INTERNAL, List.of(PolicyTransport.GRPC), List.of(Encoding.PROTOBUF)));
         }
         return List.copyOf(endpoints);
     }

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.omnirelay.transport.policy.Evaluation;
-import io.omnirelay.transport.policy.Finding.Severity;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import io.omnirelay.transport.policy.PolicyObserver;
 import io.omnirelay.transport.policy.TransportPolicy.Verdict;
 import io.omnirelay.transport.policy.Way;

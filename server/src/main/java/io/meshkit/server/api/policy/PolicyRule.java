@@ -7,8 +7,8 @@ import io.meshkit.domain.config.ConfigKind;
 import io.meshkit.domain.validation.DocumentRules;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.policy.Categories;
-import io.omnirelay.transport.policy.Finding;
 import io.omnirelay.transport.policy.PolicyEvaluator;
+import io.omnirelay.transport.policy.PolicyFinding;
 import io.omnirelay.transport.policy.PolicyReader;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class PolicyRule implements DocumentRules {
             return Optional.empty();
         }
         PolicyReader.Read parseResult = PolicyReader.read(document);
-        List<Finding> violations = new ArrayList<>(parseResult.findings());
+        List<PolicyFinding> violations = new ArrayList<>(parseResult.findings());
         violations.addAll(
                 PolicyEvaluator.check(parseResult.document(), Categories.defaults(), Instant.ofEpochMilli(timeMs))
                         .violations());
@@ -43,11 +43,11 @@ public final class PolicyRule implements DocumentRules {
         return Optional.of(invalidDocument(violations));
     }
 
-    private static ErrorDetail invalidDocument(List<Finding> violations) {
+    private static ErrorDetail invalidDocument(List<PolicyFinding> violations) {
         int count = violations.size();
         String listedViolations = violations.stream()
                 .limit(LISTED_VIOLATIONS_MAX)
-                .map(Finding::toString)
+                .map(PolicyFinding::toString)
                 .collect(Collectors.joining(" | "));
         return RegistryException.detail(
                         ErrorCode.INVALID_REQUEST,

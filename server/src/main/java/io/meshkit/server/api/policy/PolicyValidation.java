@@ -8,8 +8,8 @@ import io.meshkit.server.runtime.config.PolicySettings;
 import io.meshkit.server.runtime.config.ResolvedSettings;
 import io.omnirelay.transport.policy.Evaluation;
 import io.omnirelay.transport.policy.EvaluationText;
-import io.omnirelay.transport.policy.Finding;
-import io.omnirelay.transport.policy.Finding.Severity;
+import io.omnirelay.transport.policy.PolicyFinding;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +39,8 @@ public final class PolicyValidation {
             evaluation = new Evaluation(
                     List.of(),
                     e.problems().stream()
-                            .map(problem -> new Finding(Severity.ERROR, "configuration", "configuration", problem, ""))
+                            .map(problem ->
+                                    new PolicyFinding(Severity.ERROR, "configuration", "configuration", problem, ""))
                             .toList(),
                     List.of());
         }

@@ -18,7 +18,7 @@ import io.meshkit.v1.TransportPolicyStatus;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.policy.DowngradeLog;
 import io.omnirelay.transport.policy.Evaluation;
-import io.omnirelay.transport.policy.Finding.Severity;
+import io.omnirelay.transport.policy.PolicyFinding.Severity;
 import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;

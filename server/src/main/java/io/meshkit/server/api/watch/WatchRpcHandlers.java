@@ -20,7 +20,7 @@ import io.meshkit.server.security.access.ReadAuthorizer;
 import io.meshkit.server.security.access.Revalidation;
 import io.meshkit.server.security.admission.Permit;
 import io.omnirelay.transport.EncodedMessage;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -155,7 +155,7 @@ public final class WatchRpcHandlers {
                             error.getMessage(),
                             error);
                 }
-                Errors.close(call, error);
+                GrpcErrors.close(call, error);
             }
         }
 
@@ -236,7 +236,7 @@ public final class WatchRpcHandlers {
 
         @Override
         public void fail(RegistryException error) {
-            Errors.close(call, error);
+            GrpcErrors.close(call, error);
         }
 
         @Override

@@ -4,8 +4,8 @@ import io.meshkit.dns.Answer;
 import io.meshkit.dns.Question;
 import io.meshkit.dns.Zone;
 import io.meshkit.domain.services.HostPort;
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.dns.Targets.Target;
 import io.meshkit.v1.Peer;
@@ -75,7 +75,7 @@ final class MeshZone extends Zone {
             return NO_DATA;
         }
         boolean isSrvStyle = labels.getLast().equals(TCP) && labels.getFirst().startsWith("_");
-        ResolvedService service =
+        ServiceResolution service =
                 catalog.serviceInDns(isSrvStyle ? labels.getFirst().substring(1) : labels.getLast());
         boolean namesSubset = labels.size() == 2 && !isSrvStyle;
         if (service == null

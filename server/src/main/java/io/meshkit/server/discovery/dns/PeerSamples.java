@@ -5,8 +5,8 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.hash.Hashing;
 import io.meshkit.domain.services.Location;
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
+import io.meshkit.domain.services.ServiceResolution;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -33,10 +33,10 @@ final class PeerSamples {
     private record Selection(String subset, boolean needsIp) {}
 
     /**
-     * One ring for each priority. An element is a peer's hash, followed by its index in {@link ResolvedService#serving()},
+     * One ring for each priority. An element is a peer's hash, followed by its index in {@link ServiceResolution#serving()},
      * so the rings keep no peer in memory.
      */
-    private static final LoadingCache<ResolvedService, Map<Selection, List<long[]>>> RINGS = CacheBuilder.newBuilder()
+    private static final LoadingCache<ServiceResolution, Map<Selection, List<long[]>>> RINGS = CacheBuilder.newBuilder()
             .weakKeys()
             .concurrencyLevel(1)
             .build(CacheLoader.from(() -> new ConcurrentHashMap<>()));
@@ -44,7 +44,8 @@ final class PeerSamples {
     private PeerSamples() {}
 
     /** Returns the peers of a subset that a query of this client considers, by priority. */
-    static List<List<ServiceInstance>> of(ResolvedService service, String subset, boolean needsIp, InetAddress client) {
+    static List<List<ServiceInstance>> of(
+            ServiceResolution service, String subset, boolean needsIp, InetAddress client) {
         Selection selection = new Selection(subset, needsIp);
         List<ServiceInstance> serving = service.serving();
         if (serving.size() <= PEERS_MAX) {
@@ -66,7 +67,7 @@ final class PeerSamples {
         return samples;
     }
 
-    private static List<List<ServiceInstance>> priorities(ResolvedService service, Selection selection) {
+    private static List<List<ServiceInstance>> priorities(ServiceResolution service, Selection selection) {
         return service.priorities(
                 service.serving(selection.subset()).stream()
                         .filter(peer -> !selection.needsIp() || peer.hasIp())
@@ -74,7 +75,7 @@ final class PeerSamples {
                 Location.UNKNOWN);
     }
 
-    private static List<long[]> rings(ResolvedService service, Selection selection) {
+    private static List<long[]> rings(ServiceResolution service, Selection selection) {
         IdentityHashMap<ServiceInstance, Integer> indexes = new IdentityHashMap<>();
         service.serving().forEach(peer -> indexes.put(peer, indexes.size()));
         return priorities(service, selection).stream()

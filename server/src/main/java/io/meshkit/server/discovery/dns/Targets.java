@@ -2,8 +2,8 @@ package io.meshkit.server.discovery.dns;
 
 import com.google.common.hash.Hashing;
 import io.meshkit.domain.services.HostPort;
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
+import io.meshkit.domain.services.ServiceResolution;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,7 +53,7 @@ final class Targets {
      * Returns the peers by priority. Within a priority, the subsets are interleaved, so that a truncated answer still
      * has peers of every subset.
      */
-    static List<Target> of(ResolvedService service, List<String> subsets, boolean needsIp, InetAddress client) {
+    static List<Target> of(ServiceResolution service, List<String> subsets, boolean needsIp, InetAddress client) {
         byte[] seed = client.getAddress();
         List<Target> targets = new ArrayList<>();
         for (String subset : subsets) {

@@ -1,7 +1,7 @@
 package io.meshkit.server.discovery.xds;
 
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceSubset;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.SortedMap;
  * @param peerByShard the id of the peer that serves each shard, for routing by shard
  */
 record Routing(Service service, List<ServiceSubset> weightedSubsets, SortedMap<String, String> peerByShard) {
-    static Routing of(ResolvedService resolution) {
+    static Routing of(ServiceResolution resolution) {
         return new Routing(
                 resolution.service(),
                 resolution.service().getSubsetsList().stream()

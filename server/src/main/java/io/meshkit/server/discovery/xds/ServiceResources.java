@@ -5,9 +5,9 @@ import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.services.Location;
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
 import io.meshkit.domain.services.ServiceProtocol;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceLocality;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ServiceResources {
     private static final String NO_SUBSET = "";
 
-    private final ResolvedService resolution;
+    private final ServiceResolution resolution;
     private final String name;
     private final Routing routing;
     private final Map<String, List<ServiceInstance>> clusters = new HashMap<>();
@@ -43,7 +43,7 @@ final class ServiceResources {
     private record Key(
             Object cacheIdentity, ResourceType type, String name, Location clientLocation, ClientSecrets secrets) {}
 
-    ServiceResources(ResolvedService resolution, ClientVariants variants) {
+    ServiceResources(ServiceResolution resolution, ClientVariants variants) {
         this.variants = variants;
         this.resolution = resolution;
         this.name = resolution.service().getName();

@@ -9,7 +9,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.ServiceRules;
 import io.meshkit.domain.rpc.RpcRule;
-import io.meshkit.domain.services.ResolvedService;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.server.api.Rpc;
 import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.CatalogFreshness;
@@ -135,7 +135,7 @@ public final class XdsService implements AutoCloseable {
         Map<ResourceType, Set<String>> changedNames = new EnumMap<>(ResourceType.class);
         List<ServiceResources> obsolete = new ArrayList<>();
         for (String service : services) {
-            ResolvedService resolution = ServiceRules.fitsXds(service) ? catalog.service(service) : null;
+            ServiceResolution resolution = ServiceRules.fitsXds(service) ? catalog.service(service) : null;
             // If no healthy peer is left, orWithSuspects() includes those that have missed their keep-alives.
             ServiceResources newResources =
                     resolution == null ? null : new ServiceResources(resolution.orWithSuspects(), variants);

@@ -9,7 +9,7 @@ import io.meshkit.domain.services.Location;
 import io.meshkit.server.discovery.ServiceClient;
 import io.meshkit.server.runtime.calls.Waits;
 import io.meshkit.server.security.admission.Permit;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -228,7 +228,7 @@ final class XdsStream implements StreamObserver<byte[]> {
 
     synchronized void fail(RegistryException reason) {
         if (end()) {
-            call.onError(Errors.toGrpc(reason));
+            call.onError(GrpcErrors.toGrpc(reason));
         }
     }
 

@@ -23,7 +23,7 @@ import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.api.Reads;
-import io.meshkit.server.leader.replication.Regions;
+import io.meshkit.server.leader.replication.RegionView;
 import io.meshkit.server.quorum.proposals.LeaderRetry;
 import io.meshkit.server.runtime.calls.Deadline;
 import io.meshkit.server.runtime.calls.MemberCalls;
@@ -65,7 +65,7 @@ public record ReportHandlers(
         Reads reads,
         AccessState access,
         Denials denials,
-        Regions regions) {
+        RegionView regions) {
     /** The access rules of the RPCs that read a document. {@code false} means that they are not open to all callers. */
     private static final RpcRule GET_CONFIG_RULE =
             new RpcRule("GetConfig", Scope.SCOPE_READ, VerbKind.VERB_KIND_READ, false);

@@ -21,7 +21,7 @@ final class Members {
 
     private static final int NAMED_MAX = 200;
 
-    private final Map<Integer, Member> byPosition = new LinkedHashMap<>();
+    private final Map<Integer, ChosenInstance> byPosition = new LinkedHashMap<>();
 
     /** When this leader chose each member. */
     private final Map<Integer, Long> chosenAtMs = new HashMap<>();
@@ -37,7 +37,7 @@ final class Members {
             if (ConfigReleases.hasLeft(instance)) {
                 former.add(instance);
             } else {
-                byPosition.put(instance.getPosition(), Member.of(instance, nowMs));
+                byPosition.put(instance.getPosition(), ChosenInstance.of(instance, nowMs));
             }
             if (instance.hasReceivedAt()) {
                 countNamed(instance.getPercentage());
@@ -45,7 +45,7 @@ final class Members {
         }
     }
 
-    Collection<Member> all() {
+    Collection<ChosenInstance> all() {
         return byPosition.values();
     }
 
@@ -70,7 +70,8 @@ final class Members {
             countNamed(percentage);
             instance.setReceivedAt(now.timestamp());
         }
-        byPosition.put(position, new Member(instance.build(), Finding.UNCONFIRMED, now.monotonicMs(), false));
+        byPosition.put(
+                position, new ChosenInstance(instance.build(), InstanceFinding.UNCONFIRMED, now.monotonicMs(), false));
         chosenAtMs.put(position, now.monotonicMs());
     }
 
@@ -80,15 +81,15 @@ final class Members {
     }
 
     /** Returns false for the report of a process that had gone silent before its name was chosen. */
-    boolean concerns(Member member, Report report) {
+    boolean concerns(ChosenInstance member, Report report) {
         return report.content().getProcess() == member.instance().getProcess()
                 || report.dueMs() >= chosenAtMs.getOrDefault(member.instance().getPosition(), Long.MIN_VALUE);
     }
 
     /** Replaces each member that has not failed by its next state, and removes those that have left. */
-    void update(UnaryOperator<Member> next) {
+    void update(UnaryOperator<ChosenInstance> next) {
         byPosition.replaceAll((_, member) -> member.hasFailed() ? member : next.apply(member));
-        for (Member member : List.copyOf(byPosition.values())) {
+        for (ChosenInstance member : List.copyOf(byPosition.values())) {
             ConfigReleaseInstance instance = member.instance();
             if (ConfigReleases.hasLeft(instance)) {
                 byPosition.remove(instance.getPosition());
@@ -102,7 +103,8 @@ final class Members {
 
     /** Returns the instances as the record lists them. */
     List<ConfigReleaseInstance> toStored() {
-        Member failed = all().stream().filter(Member::hasFailed).findFirst().orElse(null);
+        ChosenInstance failed =
+                all().stream().filter(ChosenInstance::hasFailed).findFirst().orElse(null);
         return Stream.concat(
                         former.stream(),
                         all().stream()

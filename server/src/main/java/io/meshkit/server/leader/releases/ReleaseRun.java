@@ -155,7 +155,7 @@ public final class ReleaseRun {
                                     || report.content().getProcess()
                                             == member.instance().getProcess()))
                     .toList();
-            Member next = member.next(reports, areComplete, waitMs(), now);
+            ChosenInstance next = member.next(reports, areComplete, waitMs(), now);
             if (next.hasPassed() && !member.hasPassed()) {
                 lastProgressMs = now.monotonicMs();
             }
@@ -255,8 +255,8 @@ public final class ReleaseRun {
             long nowMs) {
         EndConfigReleaseRequest.Builder end =
                 EndConfigReleaseRequest.newBuilder().setName(name).addAllInstances(list);
-        Optional<Member> failed =
-                members.all().stream().filter(Member::hasFailed).findFirst();
+        Optional<ChosenInstance> failed =
+                members.all().stream().filter(ChosenInstance::hasFailed).findFirst();
         if (failed.isPresent()) {
             return Optional.of(
                     end.setOptions(options.setReason(failed.get().describe())).build());
@@ -315,11 +315,11 @@ public final class ReleaseRun {
         if (members.size() == 0 && share == 0) {
             return Optional.of("no running instance that accepts candidates belongs to it");
         }
-        List<Member> open = members.all().stream()
+        List<ChosenInstance> open = members.all().stream()
                 .filter(member -> !member.hasPassed())
-                .sorted(Comparator.comparing(Member::finding))
+                .sorted(Comparator.comparing(ChosenInstance::finding))
                 .toList();
-        if (open.isEmpty() || open.getFirst().finding() == Finding.APPLIED) {
+        if (open.isEmpty() || open.getFirst().finding() == InstanceFinding.APPLIED) {
             if (members.size() < share) {
                 return Optional.of("only " + members.size() + " of the " + share
                         + " instances that it needs have reported since the release began");

@@ -40,7 +40,7 @@ final class ChangeFeed implements AutoCloseable {
      */
     private static final long STALLED_MS = 2_000;
 
-    private final Regions regions;
+    private final RegionView regions;
     private final RegionLink source;
     private final LeaderLog log;
     private final Path directory;
@@ -51,7 +51,7 @@ final class ChangeFeed implements AutoCloseable {
     /** Whether the next revision is too large for a log entry, which requires a backfill. */
     private boolean needsBackfill;
 
-    ChangeFeed(Regions regions, RegionLink source, LeaderLog log, Path directory, ReplicationMetrics metrics) {
+    ChangeFeed(RegionView regions, RegionLink source, LeaderLog log, Path directory, ReplicationMetrics metrics) {
         this.regions = regions;
         this.source = source;
         this.log = log;

@@ -27,7 +27,7 @@ final class CredentialFeed implements AutoCloseable {
     /** Regions learn at slightly different times that sharing is on, so the first failures are not reported. */
     private static final int FAILURES_TOLERATED = 3;
 
-    private final Regions regions;
+    private final RegionView regions;
     private final RegionLink source;
     private final LeaderLog log;
     private final BackgroundLoop loop;
@@ -36,7 +36,7 @@ final class CredentialFeed implements AutoCloseable {
     private long sinceRevision;
     private int failures;
 
-    CredentialFeed(Regions regions, RegionLink source, LeaderLog log) {
+    CredentialFeed(RegionView regions, RegionLink source, LeaderLog log) {
         this.regions = regions;
         this.source = source;
         this.log = log;

@@ -28,14 +28,14 @@ final class PurgeFeed implements AutoCloseable {
     private static final long POLL_INTERVAL_MS = 2_000;
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Regions regions;
+    private final RegionView regions;
     private final LeaderLog log;
     private final BackgroundLoop loop = new BackgroundLoop("purge-feed", this::step);
 
     /** The generation of each region up to which everything is copied. */
     private final Map<RegionLink, Long> copiedGenerations = new HashMap<>();
 
-    PurgeFeed(Regions regions, LeaderLog log) {
+    PurgeFeed(RegionView regions, LeaderLog log) {
         this.regions = regions;
         this.log = log;
     }

@@ -48,7 +48,7 @@ final class RegionLink implements AutoCloseable {
     private static final long REFRESH_TIMEOUT_MS = 1_500;
     private static final long UNREACHABLE_REFRESH_TIMEOUT_MS = 300;
 
-    private final Regions regions;
+    private final RegionView regions;
     private final Region region;
     private final Thread thread;
     private final Semaphore pollSignal = new Semaphore(0);
@@ -91,7 +91,7 @@ final class RegionLink implements AutoCloseable {
      *
      * @param isNew whether the region was just added; it cannot have been promoted, so it counts as recently polled
      */
-    RegionLink(Regions regions, Region region, boolean isNew) {
+    RegionLink(RegionView regions, Region region, boolean isNew) {
         this.regions = regions;
         this.region = region;
         this.freshUntil = Deadline.inMs(isNew ? FRESHNESS_MS : 0);

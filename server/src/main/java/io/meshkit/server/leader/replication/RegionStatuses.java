@@ -18,19 +18,19 @@ final class RegionStatuses {
     private RegionStatuses() {}
 
     /** Returns the statuses from the cached poll results, sorted by region name. */
-    static List<RegionStatus> cached(Regions regions) {
+    static List<RegionStatus> cached(RegionView regions) {
         return compute(
                 regions, regions.links().stream().map(RegionLink::lastResult).toList());
     }
 
     /** Polls all regions in parallel, waits briefly, and returns the statuses. */
-    static List<RegionStatus> refreshed(Regions regions) {
+    static List<RegionStatus> refreshed(RegionView regions) {
         List<CompletableFuture<RegionLink.PollResult>> results =
                 regions.links().stream().map(RegionLink::refresh).toList();
         return compute(regions, results.stream().map(CompletableFuture::join).toList());
     }
 
-    private static List<RegionStatus> compute(Regions regions, List<RegionLink.PollResult> results) {
+    private static List<RegionStatus> compute(RegionView regions, List<RegionLink.PollResult> results) {
         RegionState localState = regions.localState();
         if (localState.getRegion().isEmpty()) {
             return List.of();

@@ -36,14 +36,14 @@ final class ReplicationMetrics {
             "mesh_replication_silent_seconds", status -> Times.ms(status.getSilentFor()) / 1e3);
 
     private final MetricRegistry registry;
-    private final Regions regions;
+    private final RegionView regions;
     private final Replica replica;
     private final Counter records;
     private final Counter backfills;
     private final Counter failures;
     private List<String> registeredRegions = List.of();
 
-    ReplicationMetrics(MetricRegistry registry, Regions regions, Replica replica) {
+    ReplicationMetrics(MetricRegistry registry, RegionView regions, Replica replica) {
         this.registry = registry;
         this.regions = regions;
         this.replica = replica;

@@ -54,7 +54,7 @@ import java.util.List;
  * @param barrier makes a read linearizable: {@code confirm} waits until this node has applied all committed entries
  */
 public record ReplicationRpcHandlers(
-        Regions regions, Replica replica, ReadBarrier barrier, DiskGate disk, CredentialSource credentials) {
+        RegionView regions, Replica replica, ReadBarrier barrier, DiskGate disk, CredentialSource credentials) {
 
     public void addTo(RpcHandlers rpcs) {
         rpcs.on(GetReplicationStatusRequest.class, (_, _, deadline) -> status(deadline));
@@ -150,7 +150,7 @@ public record ReplicationRpcHandlers(
         // former primary thus learns of a failover even if its own calls cannot reach the new primary.
         if (regions.newestTopology()
                 .region(caller.getRegion())
-                .filter(region -> Regions.isNodeOfRegion(region, principal))
+                .filter(region -> RegionView.isNodeOfRegion(region, principal))
                 .isPresent()) {
             regions.observe(caller.getReplication());
             regions.link(caller.getRegion()).ifPresent(link -> link.onReported(caller));

@@ -47,7 +47,7 @@ public final class Replicator implements AutoCloseable {
 
     private static final long BARRIER_TIMEOUT_MS = 1_000;
 
-    private final Regions regions;
+    private final RegionView regions;
     private final LeaderLog log;
     private final ReadBarrier barrier;
     private final Path directory;
@@ -66,7 +66,7 @@ public final class Replicator implements AutoCloseable {
      * @param updateTrust reloads the stored workload CAs into the client ports' TLS trust; called on every node
      */
     public Replicator(
-            Regions regions,
+            RegionView regions,
             LeaderLog log,
             ReadBarrier barrier,
             Path directory,

@@ -15,7 +15,7 @@ import io.meshkit.server.node.ClientState;
 import io.meshkit.server.node.NodeContext;
 import io.meshkit.server.node.NodeServices;
 import io.meshkit.server.node.RegistryState;
-import io.meshkit.server.node.reload.LiveConfig;
+import io.meshkit.server.node.reload.ReloadableConfig;
 import io.meshkit.server.node.reload.Reloader;
 import io.meshkit.server.observe.EntryMetrics;
 import io.meshkit.server.quorum.members.MemberDirectory;
@@ -107,7 +107,7 @@ public final class MemoryNode implements AutoCloseable {
             ServerConfig config, String version, OrderedStore store, AdjustableClock clock, ShutdownStack shutdownStack)
             throws ConfigException, IOException {
         NodeContext node =
-                NodeContext.open(new LiveConfig(config), version, CheckedClock.trusting(clock), shutdownStack);
+                NodeContext.open(new ReloadableConfig(config), version, CheckedClock.trusting(clock), shutdownStack);
         SecretFiles.createDirectories(config.dataDirectory());
         AppliedEntries entries = new AppliedEntries(
                 new EntryMetrics(node.metrics()), node.tracing().applyListener());

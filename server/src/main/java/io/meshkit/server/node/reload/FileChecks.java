@@ -11,8 +11,8 @@ import io.meshkit.server.security.access.AccessFile;
 import io.meshkit.server.security.jwt.JwksSource;
 import io.omnirelay.internal.files.FileErrors;
 import io.omnirelay.transport.ServerTls;
-import io.omnirelay.transport.tls.CertificateChecks;
 import io.omnirelay.transport.tls.ListenerTls;
+import io.omnirelay.transport.tls.ServerCertificateChecks;
 import io.omnirelay.transport.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +88,7 @@ record FileChecks(List<String> problems, List<String> notices, Set<String> unusa
         try {
             ServerTls tls = files.read();
             validator.of(tls);
-            CertificateChecks.problems(tls, null, signedBy == SignedBy.OWN_CA, now)
+            ServerCertificateChecks.problems(tls, null, signedBy == SignedBy.OWN_CA, now)
                     .forEach(problem -> notices.add(setting + ": " + problem));
         } catch (IOException | IllegalArgumentException e) {
             problems.add(setting + ": " + FileErrors.describe(e));

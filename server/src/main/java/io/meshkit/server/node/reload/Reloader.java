@@ -45,7 +45,7 @@ public final class Reloader implements AutoCloseable {
     private static final String FILE_CHANGE_TRIGGER = "file change";
 
     private final ConfigSources sources;
-    private final LiveConfig liveConfig;
+    private final ReloadableConfig liveConfig;
     private final InstantSource clock;
     private final BackgroundLoop loop = new BackgroundLoop("settings-watch", this::step);
     private final Deque<Reload> history = new ArrayDeque<>();
@@ -67,7 +67,7 @@ public final class Reloader implements AutoCloseable {
     private volatile @Nullable ReloadRecorder recorder;
 
     /** Returns a reloader that does nothing, for a registry without configuration files. */
-    public static Reloader none(LiveConfig liveConfig, InstantSource clock) {
+    public static Reloader none(ReloadableConfig liveConfig, InstantSource clock) {
         return new Reloader(new ConfigSources(null, null, Map.of(), List.of()), null, liveConfig, clock);
     }
 
@@ -75,7 +75,7 @@ public final class Reloader implements AutoCloseable {
     public Reloader(
             ConfigSources sources,
             @Nullable ResolvedSettings initialSettings,
-            LiveConfig liveConfig,
+            ReloadableConfig liveConfig,
             InstantSource clock) {
         this.sources = sources;
         this.liveConfig = liveConfig;
@@ -198,7 +198,7 @@ public final class Reloader implements AutoCloseable {
                     List.of());
         } catch (ConfigException e) {
             return new Reload(id, now, trigger, List.of(), pendingRestart, e.problems());
-        } catch (LiveConfig.RefusedException e) {
+        } catch (ReloadableConfig.RefusedException e) {
             return new Reload(id, now, trigger, List.of(), pendingRestart, List.of(String.valueOf(e.getMessage())));
         }
     }

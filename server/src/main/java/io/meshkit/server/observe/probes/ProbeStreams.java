@@ -13,7 +13,7 @@ import io.meshkit.server.security.access.Revalidation;
 import io.meshkit.v1.ProbeResult;
 import io.omnirelay.mesh.control.v1.ProbeEventServiceGrpc;
 import io.omnirelay.mesh.control.v1.WatchProbesRequest;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -95,7 +95,7 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
 
         synchronized void fail(RegistryException error) {
             if (subscribers.remove(this)) {
-                call.onError(Errors.toGrpc(error));
+                call.onError(GrpcErrors.toGrpc(error));
             }
         }
     }

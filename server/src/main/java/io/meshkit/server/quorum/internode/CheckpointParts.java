@@ -5,7 +5,7 @@ import io.grpc.stub.BlockingClientCall;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.CheckpointPart;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,7 @@ final class CheckpointParts implements Iterator<CheckpointPart>, AutoCloseable {
         try {
             return call.read(partTimeoutMs, TimeUnit.MILLISECONDS);
         } catch (StatusException e) {
-            throw Errors.of(e);
+            throw GrpcErrors.of(e);
         } catch (TimeoutException e) {
             throw RegistryException.of(
                     ErrorCode.DEADLINE_EXCEEDED,

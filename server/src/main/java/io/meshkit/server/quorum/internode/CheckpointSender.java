@@ -11,7 +11,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import io.omnirelay.internal.secrets.Sha256;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +72,7 @@ final class CheckpointSender {
     void send(int receiverFeatureLevel, ServerCallStreamObserver<CheckpointPart> observer) {
         int level = replica.featureLevel();
         if (FeatureLevel.ofMember(receiverFeatureLevel) < level) {
-            observer.onError(Errors.toGrpc(RegistryException.precondition(
+            observer.onError(GrpcErrors.toGrpc(RegistryException.precondition(
                     "the quorum has reached feature level " + level + ", which this member's version does not support",
                     "Upgrade this member to the version of the others.")));
             return;
@@ -85,7 +85,7 @@ final class CheckpointSender {
 
     private void run(Transfer transfer) {
         if (!transferPermit.tryAcquire()) {
-            transfer.observer.onError(Errors.toGrpc(RegistryException.of(
+            transfer.observer.onError(GrpcErrors.toGrpc(RegistryException.of(
                     ErrorCode.OVERLOADED,
                     "the node sends one checkpoint (a copy of its data) at a time, and another member is fetching one",
                     "Retry when that transfer has finished.")));
@@ -209,7 +209,7 @@ final class CheckpointSender {
 
         void fail(Exception cause) {
             if (!observer.isCancelled()) {
-                observer.onError(Errors.toGrpc(toRegistryException(cause)));
+                observer.onError(GrpcErrors.toGrpc(toRegistryException(cause)));
             }
         }
     }

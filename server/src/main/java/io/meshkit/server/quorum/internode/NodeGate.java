@@ -17,7 +17,7 @@ import io.meshkit.server.quorum.internode.MemberRevocationCheck.CertificateStatu
 import io.meshkit.server.security.access.Spiffe;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.QuorumMemberRecord.State;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -73,11 +73,11 @@ final class NodeGate implements ServerInterceptor {
         Optional<NodeId> caller = certificate.flatMap(revocationCheck::nodeOf);
         String method = call.getMethodDescriptor().getFullMethodName();
         if (certificate.isPresent() && revocationCheck.statusOf(certificate.get()) == CertificateStatus.FORMER) {
-            return Errors.refuse(call, formerMemberError(method, certificate.get()));
+            return GrpcErrors.refuse(call, formerMemberError(method, certificate.get()));
         }
         if (caller.isEmpty() || !isAllowed(caller.get(), certificate.get(), method)) {
             // Use NO_LEADER, which tells the calling node's client that nothing was done and it may try another node.
-            return Errors.refuse(
+            return GrpcErrors.refuse(
                     call,
                     caller.isEmpty()
                             ? RegistryException.of(

@@ -5,7 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
-import io.omnirelay.transport.internal.Progress;
+import io.omnirelay.transport.internal.ResponseProgress;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -28,7 +28,7 @@ final class SilenceDetector implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-        return next.newCall(method, Progress.observe(options, bytes -> {
+        return next.newCall(method, ResponseProgress.observe(options, bytes -> {
             received = true;
             silentChecks.set(0);
         }));

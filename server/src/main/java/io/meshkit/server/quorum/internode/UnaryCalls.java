@@ -13,7 +13,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.server.runtime.calls.Waits;
 import io.meshkit.server.runtime.telemetry.CallTrace;
 import io.meshkit.v1.ErrorDetail;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -59,7 +59,7 @@ final class UnaryCalls {
 
     /** Converts the failure, replacing gRPC's timeout message, which names an internal address and has no hint. */
     private static ErrorDetail toErrorDetail(NodeId member, Throwable failure) {
-        RegistryException error = Errors.of(failure);
+        RegistryException error = GrpcErrors.of(failure);
         if (error.getCause() instanceof IOException cause
                 && error.detail().getHint().isEmpty()) {
             return error.detail().toBuilder()
@@ -88,7 +88,7 @@ final class UnaryCalls {
         ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> {});
         var unused = invokeSafely(handler).whenComplete((response, failure) -> {
             if (failure != null) {
-                observer.onError(Errors.toGrpc(Waits.asRegistryException(failure)));
+                observer.onError(GrpcErrors.toGrpc(Waits.asRegistryException(failure)));
             } else {
                 observer.onNext(response);
                 observer.onCompleted();

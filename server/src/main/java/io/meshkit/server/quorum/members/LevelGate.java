@@ -10,7 +10,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReplicationServiceGrpc;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,7 +37,7 @@ public record LevelGate(AutomaticUpgrade upgrade, Runnable requireStarted) imple
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         if (!upgrade.isDone()
                 && !ALWAYS_SERVED.contains(call.getMethodDescriptor().getFullMethodName())) {
-            return Errors.refuse(call, refusal());
+            return GrpcErrors.refuse(call, refusal());
         }
         return next.startCall(call, headers);
     }

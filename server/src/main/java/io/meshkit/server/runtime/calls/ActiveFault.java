@@ -13,7 +13,7 @@ import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.ExperimentServiceGrpc;
 import io.meshkit.v1.ProbeResult;
 import io.meshkit.v1.ProbeState;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.NegotiatedTransport;
 import java.util.List;
 import java.util.Optional;
@@ -155,7 +155,7 @@ public final class ActiveFault implements ServerInterceptor {
                         call.getMethodDescriptor().getServiceName())) {
             NegotiatedTransport transport = call.getAttributes().get(NegotiatedTransport.KEY);
             if ((transport != null && refuses(transport.transportName())) || !applyToCall()) {
-                return Errors.refuse(
+                return GrpcErrors.refuse(
                         call,
                         RegistryException.of(
                                 ErrorCode.NO_LEADER,

@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.meshkit.server.runtime.calls.Waits;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
@@ -66,7 +66,7 @@ record Spans(Tracer tracer) {
         span.setAttribute("rpc.status_code", status.getCode().name());
         if (!status.isOk() && status.getCode() != Status.Code.CANCELLED) {
             span.setAttribute(
-                    "meshkit.error_code", Errors.of(status, trailers).code().name());
+                    "meshkit.error_code", GrpcErrors.of(status, trailers).code().name());
         }
         if (SERVER_ERROR_CODES.contains(status.getCode())) {
             span.setAttribute("error.type", status.getCode().name()).setStatus(StatusCode.ERROR);

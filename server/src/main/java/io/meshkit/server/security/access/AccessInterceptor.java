@@ -14,7 +14,7 @@ import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.server.runtime.calls.Principal;
 import io.omnirelay.session.v1.SessionServiceGrpc;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.util.List;
 import java.util.Map;
 
@@ -64,7 +64,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             // The optional x-mesh-scope header limits the call to some of the caller's scopes.
             authenticator.applyScopeHeader(principal, headers.get(MESH_SCOPE), rule);
         } catch (RegistryException e) {
-            return Errors.refuse(call, e);
+            return GrpcErrors.refuse(call, e);
         }
         // Lets a long-lived call check later that its credential is still valid and authorized.
         Revalidation revalidation = authenticator.revalidation(credentials, headers.get(MESH_SCOPE), rule);
@@ -92,7 +92,7 @@ public final class AccessInterceptor implements ServerInterceptor {
                     super.onMessage(message);
                 } catch (RegistryException e) {
                     refused = true;
-                    Errors.close(call, e);
+                    GrpcErrors.close(call, e);
                 }
             }
 

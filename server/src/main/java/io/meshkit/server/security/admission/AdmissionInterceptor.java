@@ -9,7 +9,7 @@ import io.grpc.ServerInterceptor;
 import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
 import io.meshkit.server.runtime.calls.Principal;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.internal.connections.ConnectionSlot;
 import java.time.InstantSource;
 import java.util.Map;
@@ -45,7 +45,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
                 try {
                     admit(call, CallKind.KEEP_ALIVE).close();
                 } catch (RegistryException e) {
-                    return Errors.refuse(call, e);
+                    return GrpcErrors.refuse(call, e);
                 }
                 return next.startCall(call, headers);
             }
@@ -69,7 +69,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         try {
             permit = admit(call, kind);
         } catch (RegistryException e) {
-            return Errors.refuse(call, e);
+            return GrpcErrors.refuse(call, e);
         }
         boolean started = false;
         try {
@@ -78,7 +78,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
                     : new ChargedUnaryCall<>(call, permit, stalledStreams);
             // Charge the headers, and some response bytes in advance so that a small response is never refused.
             if (!permit.tryCharge(Resource.MEMORY, chargedCall.prepaidBytes() + MessageSizes.ofHeaders(headers))) {
-                return Errors.refuse(call, permit.refusal(Resource.MEMORY));
+                return GrpcErrors.refuse(call, permit.refusal(Resource.MEMORY));
             }
             Context context = Context.current().withValue(Permit.KEY, permit);
             ServerCall.Listener<Q> listener =

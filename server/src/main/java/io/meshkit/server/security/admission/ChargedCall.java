@@ -4,7 +4,7 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.ServerCall;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 
@@ -35,7 +35,7 @@ abstract class ChargedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     /** Closes the call with an error, bypassing its handler. */
     void fail(RegistryException error) {
-        Errors.close(this, error);
+        GrpcErrors.close(this, error);
     }
 
     /** Returns the bytes that the transport holds until the client has received the response. */

@@ -8,7 +8,7 @@ import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +81,7 @@ final class ChargedUnaryCall<Q, R> extends ChargedCall<Q, R> {
             if (refusal == null) {
                 super.close(status, trailers);
             } else {
-                Errors.close(delegate(), refusal);
+                GrpcErrors.close(delegate(), refusal);
             }
         } finally {
             // Let the next queued call run. This comes last, because REST encodes the response during close.

@@ -29,7 +29,7 @@ import io.meshkit.v1.StartDeviceSignInRequest;
 import io.meshkit.v1.StartDeviceSignInResponse;
 import io.meshkit.v1.StartSignInRequest;
 import io.meshkit.v1.StartSignInResponse;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -123,7 +123,7 @@ public final class SignInService implements SignInServiceGrpc.AsyncService {
             observer.onNext(take(step));
             observer.onCompleted();
         } catch (RegistryException e) {
-            observer.onError(Errors.toGrpc(e));
+            observer.onError(GrpcErrors.toGrpc(e));
         }
     }
 

@@ -46,7 +46,7 @@ class ControlFormsTest {
     }
 
     private static ShardDiff diff() {
-        return new ShardFeed()
+        return new ShardDiffStream()
                 .translate(change(43, "AssignShard", put(record(shard("a", "n1", 1)), record(shard("a", "n2", 2)))))
                 .getFirst();
     }

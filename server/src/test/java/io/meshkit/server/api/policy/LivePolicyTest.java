@@ -13,7 +13,7 @@ import io.omnirelay.transport.policy.DowngradeLog;
 import io.omnirelay.transport.policy.Evaluation.EndpointResult;
 import io.omnirelay.transport.policy.PolicyDocument;
 import io.omnirelay.transport.policy.PolicyDocument.Narrowing;
-import io.omnirelay.transport.policy.PolicyGate;
+import io.omnirelay.transport.policy.TransportPolicyGate;
 import io.omnirelay.transport.policy.Way;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +32,7 @@ class LivePolicyTest {
     private int requests;
 
     private LivePolicy live(PolicyDocument host, boolean live) {
-        PolicyGate gate = new PolicyGate(
+        TransportPolicyGate gate = new TransportPolicyGate(
                 HostPolicy.evaluate(host, true, Instant.ofEpochMilli(NOW)).policy(),
                 metrics,
                 new DowngradeLog(() -> NOW),

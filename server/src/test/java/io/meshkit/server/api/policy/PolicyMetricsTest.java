@@ -9,7 +9,7 @@ import io.omnirelay.transport.DowngradeHeader;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 import io.omnirelay.transport.policy.PolicyDocument;
 import io.omnirelay.transport.policy.PolicyDocument.Deviation;
-import io.omnirelay.transport.policy.TransportKind;
+import io.omnirelay.transport.policy.PolicyTransport;
 import io.omnirelay.transport.policy.TransportPolicy.Verdict;
 import io.omnirelay.transport.policy.Way;
 import java.time.Instant;
@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class PolicyMetricsTest {
-    private static final Way REST = new Way(TransportKind.HTTP2, Encoding.JSON);
+    private static final Way REST = new Way(PolicyTransport.HTTP2, Encoding.JSON);
     private static final Instant NOW = Instant.parse("2026-06-01T00:00:00Z");
 
     private final MetricRegistry registry = new MetricRegistry();

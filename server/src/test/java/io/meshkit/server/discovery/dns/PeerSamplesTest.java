@@ -2,8 +2,8 @@ package io.meshkit.server.discovery.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.domain.services.ResolvedService;
 import io.meshkit.domain.services.ServiceInstance;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.server.discovery.TestCatalog;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PeerSamplesTest {
-    private static ResolvedService service(int peers) {
+    private static ServiceResolution service(int peers) {
         return Objects.requireNonNull(TestCatalog.of(IntStream.rangeClosed(1, peers)
                         .mapToObj(i -> Peer.newBuilder()
                                 .setId("p" + i)
@@ -27,7 +27,7 @@ class PeerSamplesTest {
                 .service("web"));
     }
 
-    private static List<String> sample(ResolvedService service, String client) {
+    private static List<String> sample(ServiceResolution service, String client) {
         return PeerSamples.of(service, "", true, InetAddress.ofLiteral(client)).stream()
                 .flatMap(List::stream)
                 .map(ServiceInstance::peerId)
@@ -37,7 +37,7 @@ class PeerSamplesTest {
 
     @Test
     void largeService_givesEachClientABoundedAndStableSample() {
-        ResolvedService service = service(1_200);
+        ServiceResolution service = service(1_200);
         List<String> sample = sample(service, "192.0.2.7");
 
         assertThat(sample)

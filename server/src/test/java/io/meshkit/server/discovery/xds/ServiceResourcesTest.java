@@ -11,7 +11,7 @@ import io.envoyproxy.envoy.config.route.v3.RouteAction;
 import io.envoyproxy.envoy.config.route.v3.RouteConfiguration;
 import io.meshkit.domain.services.ClusterOrder;
 import io.meshkit.domain.services.Location;
-import io.meshkit.domain.services.ResolvedService;
+import io.meshkit.domain.services.ServiceResolution;
 import io.meshkit.v1.Service;
 import java.util.List;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ class ServiceResourcesTest {
 
     private ServiceResources resources() {
         return new ServiceResources(
-                new ResolvedService(
+                new ServiceResolution(
                         service.build(), List.of(), _ -> new ClusterOrder(new TreeMap<>()), new TreeMap<>(), false),
                 new ClientVariants());
     }

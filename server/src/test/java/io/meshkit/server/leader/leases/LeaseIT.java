@@ -33,7 +33,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RegisterPeerRequest;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -101,7 +101,7 @@ class LeaseIT {
             try {
                 return call.at(node);
             } catch (StatusRuntimeException e) {
-                if (!Errors.of(e).code().retryable() || System.nanoTime() - start > LIMIT_NANOS) {
+                if (!GrpcErrors.of(e).code().retryable() || System.nanoTime() - start > LIMIT_NANOS) {
                     throw e;
                 }
                 quorum.channel(node).resetConnectBackoff();
@@ -310,7 +310,7 @@ class LeaseIT {
         write(keeper.newest(b.getLeaseId()).getFencingToken());
         StatusRuntimeException refused =
                 catchThrowableOfType(StatusRuntimeException.class, () -> write(a.getFencingToken()));
-        assertThat(Errors.of(refused).code()).isEqualTo(ErrorCode.STALE_FENCING_TOKEN);
+        assertThat(GrpcErrors.of(refused).code()).isEqualTo(ErrorCode.STALE_FENCING_TOKEN);
         assertNothingKeptWasLost();
     }
 

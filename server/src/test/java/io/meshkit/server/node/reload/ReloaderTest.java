@@ -28,7 +28,7 @@ class ReloaderTest {
     private Path file;
     private Path environment;
     private String text;
-    private LiveConfig live;
+    private ReloadableConfig live;
     private Supplier<Long> slowMs;
     private Reloader reloader;
 
@@ -43,7 +43,7 @@ class ReloaderTest {
     private void begin(Path config) throws Exception {
         ConfigSources sources = new ConfigSources(config, environment, Map.of(), List.of());
         ValidatedConfig loaded = ValidatedConfig.from(sources, Instant.now());
-        live = new LiveConfig(loaded.config());
+        live = new ReloadableConfig(loaded.config());
         slowMs = live.value("slow requests", now -> now.get(LimitsSettings.SLOW_REQUEST_MS));
         reloader = new Reloader(sources, loaded.values(), live, () -> now);
         lookTwice();

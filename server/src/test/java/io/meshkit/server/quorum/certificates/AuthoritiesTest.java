@@ -34,7 +34,7 @@ import io.omnirelay.pki.Credential;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.pki.SecretFiles;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -198,7 +198,7 @@ class AuthoritiesTest {
     }
 
     private static String refusal(ThrowingCallable call) {
-        return Errors.of(catchThrowableOfType(StatusRuntimeException.class, call))
+        return GrpcErrors.of(catchThrowableOfType(StatusRuntimeException.class, call))
                 .getMessage();
     }
 }

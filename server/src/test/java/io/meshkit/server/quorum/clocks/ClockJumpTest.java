@@ -26,7 +26,7 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.RepairClockRequest;
 import io.meshkit.v1.RepairClockResponse;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -108,7 +108,8 @@ class ClockJumpTest {
     }
 
     private static void assertRefused(ThrowingCallable call, ErrorCode code) {
-        assertThatThrownBy(call).satisfies(e -> assertThat(Errors.of(e).code()).isEqualTo(code));
+        assertThatThrownBy(call)
+                .satisfies(e -> assertThat(GrpcErrors.of(e).code()).isEqualTo(code));
     }
 
     @Test

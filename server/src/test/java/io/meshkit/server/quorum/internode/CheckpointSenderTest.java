@@ -9,7 +9,7 @@ import io.meshkit.internal.v1.CheckpointPart;
 import io.meshkit.server.api.FakeReplica;
 import io.meshkit.server.api.Peers;
 import io.meshkit.testing.Await;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -73,7 +73,7 @@ class CheckpointSenderTest {
 
         @Override
         public void onError(Throwable failure) {
-            end.complete(Errors.of(failure).code());
+            end.complete(GrpcErrors.of(failure).code());
         }
 
         @Override

@@ -8,7 +8,7 @@ import io.grpc.stub.MetadataUtils;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.client.opentelemetry.OpenTelemetryObserver;
-import io.meshkit.process.Commands;
+import io.meshkit.process.ExternalPrograms;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.server.runtime.telemetry.Collector.Received;
@@ -297,7 +297,7 @@ class TracingIT {
     }
 
     private static List<String> classesOfOpenTelemetry() throws IOException, InterruptedException {
-        String jcmd = Commands.run(
+        String jcmd = ExternalPrograms.run(
                 Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                 Long.toString(quorum.process(SPARE).pid()),
                 "VM.class_hierarchy");

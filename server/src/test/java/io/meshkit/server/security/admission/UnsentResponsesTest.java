@@ -12,7 +12,7 @@ import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.WatchServiceGrpc;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.json.ProtoJson;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ class UnsentResponsesTest {
 
         @Override
         public void close(Status status, Metadata trailers) {
-            error = status.isOk() ? null : Errors.of(status, trailers).code();
+            error = status.isOk() ? null : GrpcErrors.of(status, trailers).code();
         }
 
         @Override

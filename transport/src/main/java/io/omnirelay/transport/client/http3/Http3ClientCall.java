@@ -24,7 +24,7 @@ import io.omnirelay.transport.grpc.wire.GrpcTimeout;
 import io.omnirelay.transport.grpc.wire.LoopQueue;
 import io.omnirelay.transport.grpc.wire.MessageReader;
 import io.omnirelay.transport.grpc.wire.MessageWriter;
-import io.omnirelay.transport.internal.Progress;
+import io.omnirelay.transport.internal.ResponseProgress;
 import io.omnirelay.transport.internal.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         Integer maxSizeOption = options.getMaxInboundMessageSize();
         this.reader = new MessageReader(maxSizeOption == null ? settings.messageBytesMax() : maxSizeOption);
         this.compressor = compressor(options.getCompressor());
-        this.progress = Progress.listener(options);
+        this.progress = ResponseProgress.listener(options);
         Deadline contextDeadline = context.getDeadline();
         // The call's own deadline and the context's both apply, so use the earlier one.
         Deadline callDeadline = options.getDeadline();
@@ -368,7 +368,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     }
 
     void onHeaders(Metadata metadata, @Nullable String encoding) {
-        progress.accept(Progress.HEADER_BYTES);
+        progress.accept(ResponseProgress.HEADER_BYTES);
         if (encoding != null) {
             Decompressor codec = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (codec == null) {
@@ -394,7 +394,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
 
     /** Records the server's final status, which is delivered after the buffered messages. */
     void onTrailers(Status status, Metadata trailers) {
-        progress.accept(Progress.HEADER_BYTES);
+        progress.accept(ResponseProgress.HEADER_BYTES);
         replayBuffer = null;
         finalStatus = reader.isPartial() && status.isOk()
                 ? Status.INTERNAL.withDescription("the response ended in the middle of a message")

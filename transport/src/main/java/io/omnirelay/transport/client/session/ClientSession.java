@@ -14,7 +14,7 @@ import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionFrame;
 import io.omnirelay.session.v1.SessionServiceGrpc;
 import io.omnirelay.session.v1.SessionSettings;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -315,12 +315,13 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
         for (MultiplexedCall<?, ?> call : remainingCalls) {
             // The server never read this call's frame, so the call can safely be retried.
             if (call.frameNumber > framesReadByServer) {
-                StatusRuntimeException notProcessedError = Errors.toGrpc(new RegistryException(RegistryException.detail(
-                                ErrorCode.NO_QUORUM,
-                                "the node stopped before it processed the call",
-                                "Retry on another node.")
-                        .setApplied(Applied.APPLIED_NO)
-                        .build()));
+                StatusRuntimeException notProcessedError =
+                        GrpcErrors.toGrpc(new RegistryException(RegistryException.detail(
+                                        ErrorCode.NO_QUORUM,
+                                        "the node stopped before it processed the call",
+                                        "Retry on another node.")
+                                .setApplied(Applied.APPLIED_NO)
+                                .build()));
                 call.end(
                         notProcessedError.getStatus(),
                         notProcessedError.getTrailers() == null ? new Metadata() : notProcessedError.getTrailers());

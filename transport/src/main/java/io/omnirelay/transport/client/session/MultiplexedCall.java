@@ -15,7 +15,7 @@ import io.grpc.StatusRuntimeException;
 import io.omnirelay.session.v1.SessionAnswer;
 import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionHeader;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.internal.ResponseErrors;
 import io.omnirelay.transport.session.SessionMetadata;
 import io.omnirelay.transport.session.SessionPayload;
@@ -283,7 +283,7 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
         }
         Integer sizeLimit = options.getMaxInboundMessageSize();
         if (sizeLimit != null && sessionResponse.getPayload().size() > sizeLimit) {
-            StatusRuntimeException error = Errors.toGrpc(
+            StatusRuntimeException error = GrpcErrors.toGrpc(
                     ResponseErrors.tooLarge(sessionResponse.getPayload().size(), sizeLimit));
             status = error.getStatus();
             trailers.merge(Objects.requireNonNull(error.getTrailers()));

@@ -9,8 +9,8 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
+import io.omnirelay.transport.http.ConcurrentRequests;
 import io.omnirelay.transport.http.ConnectionInfo;
-import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.http.StreamProtocol;
 import io.omnirelay.transport.internal.call.ClientPools;
 import java.util.Collection;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record GrpcBridge(
         Map<String, ServerMethodDefinition<?, ?>> methods,
         TransportLimits limits,
-        InFlight inFlight,
+        ConcurrentRequests inFlight,
         ClientPools pools,
         TransportEvents events,
         Executor executor)

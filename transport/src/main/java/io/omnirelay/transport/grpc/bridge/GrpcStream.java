@@ -26,7 +26,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.util.ReferenceCountUtil;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.TransportEvents.RequestSummary;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
@@ -172,7 +172,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
                             TimeUnit.NANOSECONDS,
                             context().executor());
         } catch (IllegalArgumentException e) {
-            reject(Errors.toGrpc(
+            reject(GrpcErrors.toGrpc(
                     RegistryException.invalid(String.valueOf(e.getMessage()), "Correct or omit the header.")));
             return;
         }
@@ -215,7 +215,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
             String message = OverloadMessages.TOO_MANY_REQUESTS;
             call.abort(
                     call.getMethodDescriptor().getType().clientSendsOneMessage()
-                            ? Errors.toGrpc(HttpErrors.overloaded(message))
+                            ? GrpcErrors.toGrpc(HttpErrors.overloaded(message))
                             : call.overloadedError(message));
         }
     }

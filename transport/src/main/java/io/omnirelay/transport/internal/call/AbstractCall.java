@@ -18,7 +18,7 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.DeepMessages;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.internal.OverloadMessages;
 import io.omnirelay.transport.internal.ResponseCompression;
 import io.omnirelay.transport.internal.call.PendingEvents.Event;
@@ -247,7 +247,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     public final StatusRuntimeException invalidRequestError(String message) {
         // The message may quote the request, so it is sent to the caller but not logged.
         LOG.debug("Refused a malformed request for {}", method.getFullMethodName());
-        return Errors.toGrpc(
+        return GrpcErrors.toGrpc(
                 this.error(ErrorCode.INVALID_REQUEST, message, "Check how the client encodes its requests.")
                         .build());
     }
@@ -257,7 +257,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         // Clients repeat a call that fails with OVERLOADED, which is safe only if the service has not seen it.
         return requestDelivered
                 ? Status.UNAVAILABLE.withDescription(message).asRuntimeException()
-                : Errors.toGrpc(this.error(ErrorCode.OVERLOADED, message, OverloadMessages.HINT)
+                : GrpcErrors.toGrpc(this.error(ErrorCode.OVERLOADED, message, OverloadMessages.HINT)
                         .setRetryDelay(RegistryException.millis(1_000))
                         .build());
     }
@@ -266,7 +266,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     protected final void reserveMemory(long bytes) {
         // A request that needs more than three quarters of the pool is rejected for good, and not as overload.
         if (parsedBytes + bytes > Math.max(PARSED_BYTES_ALLOWED, memoryClaim.poolCapacity() / 4 * 3)) {
-            throw Errors.toGrpc(this.error(
+            throw GrpcErrors.toGrpc(this.error(
                             ErrorCode.LIMIT_EXCEEDED,
                             "the request has too many values to fit into this node's memory",
                             "Send fewer values at once, or give the node a larger heap.")
@@ -452,7 +452,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         try {
             message = request.parse();
         } catch (RegistryException | StatusRuntimeException e) {
-            abort(Errors.toGrpc((Throwable) e));
+            abort(GrpcErrors.toGrpc((Throwable) e));
             return;
         }
         requestDelivered = true;

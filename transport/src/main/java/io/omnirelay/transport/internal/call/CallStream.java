@@ -13,7 +13,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.internal.Quantities;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.GrpcErrors;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.grpc.wire.MessageReader;
 import io.omnirelay.transport.internal.call.SharedPool.Claim;
@@ -344,7 +344,7 @@ public final class CallStream {
                 && awaitingRequest
                 && nowNanos - openedNanos >= limits.bodyTimeout().toNanos()) {
             reader = null;
-            call.abort(Errors.toGrpc(call.error(
+            call.abort(GrpcErrors.toGrpc(call.error(
                             ErrorCode.INVALID_REQUEST,
                             "the request body did not arrive within " + Quantities.format(limits.bodyTimeout()),
                             "Check for a slow network or a stalled client. A client must send the request message and"

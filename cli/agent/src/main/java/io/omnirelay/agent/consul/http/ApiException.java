@@ -33,7 +33,7 @@ public final class ApiException extends RuntimeException {
         return unsupported;
     }
 
-    public Reply reply() {
-        return Reply.text(status, String.valueOf(getMessage()));
+    public ConsulResponse reply() {
+        return ConsulResponse.text(status, String.valueOf(getMessage()));
     }
 }

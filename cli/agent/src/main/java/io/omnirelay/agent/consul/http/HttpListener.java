@@ -60,7 +60,7 @@ public final class HttpListener implements AutoCloseable {
     /** The bytes of all responses that their clients have not taken yet. */
     private static final long UNSENT_BYTES_MAX = 64L << 20;
 
-    private final Function<Request, Reply> handler;
+    private final Function<Request, ConsulResponse> handler;
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, Thread.ofPlatform().name("consul-http").daemon().factory(), NioIoHandler.newFactory());
     private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
@@ -71,7 +71,7 @@ public final class HttpListener implements AutoCloseable {
     private final Channel server;
 
     /** Binds the address. Connections wait until {@link #start}. */
-    public HttpListener(InetSocketAddress address, int connectionsMax, Function<Request, Reply> handler)
+    public HttpListener(InetSocketAddress address, int connectionsMax, Function<Request, ConsulResponse> handler)
             throws IOException {
         this.handler = handler;
         this.connectionsMax = connectionsMax;
@@ -191,7 +191,7 @@ public final class HttpListener implements AutoCloseable {
         public void channelActive(ChannelHandlerContext context) {
             if (connections.incrementAndGet() > connectionsMax) {
                 answering = true;
-                send(context, Reply.text(429, "This agent has too many connections. Retry later."), false);
+                send(context, ConsulResponse.text(429, "This agent has too many connections. Retry later."), false);
             }
         }
 
@@ -211,19 +211,20 @@ public final class HttpListener implements AutoCloseable {
                 Request request = decode(message, context.channel());
                 boolean keepAlive = message.protocolVersion().isKeepAliveDefault() && HttpUtil.isKeepAlive(message);
                 workers.execute(() -> {
-                    Reply reply = handler.apply(request);
+                    ConsulResponse reply = handler.apply(request);
                     context.executor().execute(() -> send(context, reply, keepAlive));
                 });
             } catch (IllegalArgumentException e) {
-                send(context, Reply.text(400, "The request is malformed: " + e.getMessage()), false);
+                send(context, ConsulResponse.text(400, "The request is malformed: " + e.getMessage()), false);
             }
         }
 
-        private void send(ChannelHandlerContext context, Reply given, boolean keepAlive) {
-            Reply reply = unsentBytes.get() > UNSENT_BYTES_MAX
-                            && given.content().size() > Request.BODY_BYTES_MAX
-                    ? Reply.text(429, "This agent has too many responses that clients have not read. Retry later.")
-                    : given;
+        private void send(ChannelHandlerContext context, ConsulResponse given, boolean keepAlive) {
+            ConsulResponse reply =
+                    unsentBytes.get() > UNSENT_BYTES_MAX && given.content().size() > Request.BODY_BYTES_MAX
+                            ? ConsulResponse.text(
+                                    429, "This agent has too many responses that clients have not read. Retry later.")
+                            : given;
             byte[] body = reply.content().toByteArray();
             FullHttpResponse response = new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), Unpooled.wrappedBuffer(body));

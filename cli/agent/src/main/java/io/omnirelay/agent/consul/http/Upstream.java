@@ -45,11 +45,11 @@ public final class Upstream {
     }
 
     /** Sends a client's request with that client's own token, and gives up when the client has gone. */
-    public Reply pass(Request request) throws InterruptedException {
+    public ConsulResponse pass(Request request) throws InterruptedException {
         return pass(request, request.has("index") || request.has("hash") ? BLOCKING_TIMEOUT : PASSED_TIMEOUT);
     }
 
-    public Reply pass(Request request, Duration timeout) throws InterruptedException {
+    public ConsulResponse pass(Request request, Duration timeout) throws InterruptedException {
         if (!request.target().startsWith("/v1/") || request.path().matches("/v1/agent/(monitor|metrics/stream)")) {
             throw new ApiException(
                     501,
@@ -61,13 +61,13 @@ public final class Upstream {
                 .matcher(request.target())
                 .replaceAll(match ->
                         "%" + HexFormat.of().toHexDigits((byte) match.group().charAt(0)));
-        FutureTask<Reply> reply =
+        FutureTask<ConsulResponse> reply =
                 new FutureTask<>(() -> call(request.method(), target, request.headers(), request.content(), timeout));
         Thread caller = Thread.startVirtualThread(reply);
         try {
             while (!caller.join(Duration.ofSeconds(1))) {
                 if (!request.isConnected().getAsBoolean()) {
-                    return Reply.text(503, "The client has closed its connection.");
+                    return ConsulResponse.text(503, "The client has closed its connection.");
                 }
             }
             return reply.get();
@@ -79,11 +79,13 @@ public final class Upstream {
         }
     }
 
-    public Reply failure(Throwable cause) {
-        return Reply.text(500, "The call to the old Consul agent at " + address + " has failed: " + cause.getMessage());
+    public ConsulResponse failure(Throwable cause) {
+        return ConsulResponse.text(
+                500, "The call to the old Consul agent at " + address + " has failed: " + cause.getMessage());
     }
 
-    public Reply call(String method, String target, Map<String, String> headers, ByteString body, Duration timeout)
+    public ConsulResponse call(
+            String method, String target, Map<String, String> headers, ByteString body, Duration timeout)
             throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(address + target).toURL().openConnection(Proxy.NO_PROXY);
@@ -112,7 +114,7 @@ public final class Upstream {
             }
         });
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-            return new Reply(status, responseHeaders, in == null ? ByteString.EMPTY : read(in, timeout));
+            return new ConsulResponse(status, responseHeaders, in == null ? ByteString.EMPTY : read(in, timeout));
         }
     }
 
