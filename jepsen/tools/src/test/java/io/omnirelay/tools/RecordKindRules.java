@@ -89,7 +89,7 @@ final class RecordKindRules {
     private static Stream<ArchRule> ofDomain() {
         return Stream.of(
                 noClasses()
-                        .that(not(KINDS.or(named("RecordKind", "AbstractRecordKind"))))
+                        .that(not(KINDS.or(named("RecordKind", "AbstractRecordKind", "NamespacedKind"))))
                         .should()
                         .beAssignableTo(RecordKind.class),
                 noClasses()

@@ -27,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RegistryStateMachineTest {
     private static Command command(Message request, String requestId) {
@@ -245,14 +247,16 @@ class RegistryStateMachineTest {
         }
     }
 
-    @Test
-    void apply_removesExpiredOutcomes_onceInManyCommands_aFewPerCommand() {
+    @ParameterizedTest
+    @CsvSource({"7, 64", "8, 512"})
+    void apply_removesExpiredOutcomes_onceInManyCommands_aFewPerCommand(int level, int every) {
         int perCommand = DomainLimits.DEFAULTS.dedupeSweepPerCommand();
-        int every = DomainLimits.DEDUPE_SWEEP_EVERY;
-        try (Registry registry = new Registry()) {
-            // Whole rounds, so that the next look is a round away.
+        try (Registry registry = new Registry().atLevel(level)) {
+            // Whole rounds, so that the next look is a round away. The first began with raising the level.
             int expired = every * (perCommand + 1);
-            registry.apply(commands("p", expired));
+            for (int round = 0; round <= perCommand; round++) {
+                registry.apply(commands("p" + round + "-", round == 0 ? every - 1 : every));
+            }
             assertThat(rows(registry)).isEqualTo(2 * expired);
             registry.nowMs += DomainLimits.DEFAULTS.dedupeRetentionMs();
 

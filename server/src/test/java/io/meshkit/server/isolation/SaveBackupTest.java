@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
@@ -15,7 +16,12 @@ import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.server.process.Rest;
+import io.meshkit.storage.ForwardingStore;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupHeader;
@@ -43,6 +49,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -60,12 +71,28 @@ class SaveBackupTest {
     /** Together they exceed what the network buffers, so the node waits for a client that does not read. */
     private static final int LARGE_DOCUMENTS = 24;
 
+    /** If set, the next page of a backup keeps its turn until this is counted down. */
+    private static final AtomicReference<CountDownLatch> SLOW_PAGE = new AtomicReference<>();
+
     private static TestRegistry registry;
     private static Rest rest;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        registry = new TestRegistry(directory, System.currentTimeMillis());
+        OrderedStore store = new ForwardingStore(MemoryStore.create(RegistryStateMachine.TABLES)) {
+            @Override
+            public StoreSnapshot snapshot() {
+                boolean isPage = StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getClassName().endsWith(".BackupStream")));
+                CountDownLatch release = isPage ? SLOW_PAGE.getAndSet(null) : null;
+                if (release != null) {
+                    Uninterruptibles.awaitUninterruptibly(release);
+                }
+                return super.snapshot();
+            }
+        };
+        registry = new TestRegistry(store, directory, System.currentTimeMillis(), "admission.lists-max=1");
         rest = new Rest(registry.files, registry.files.members().getFirst());
         Random random = new Random(148);
         byte[] noise = new byte[300 << 10];
@@ -298,6 +325,30 @@ class SaveBackupTest {
             revoke(issued);
 
             assertThatThrownBy(body::readAllBytes).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void pageThatIsRefusedItsTurn_waitsForAnother() throws Exception {
+        List<Begun> backups = List.of(new Begun(ADMIN_TOKEN), new Begun(ADMIN_TOKEN));
+        CountDownLatch release = new CountDownLatch(1);
+        SLOW_PAGE.set(release);
+        try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<List<BackupPart>>> files = backups.stream()
+                    .map(backup -> readers.submit(backup::finish))
+                    .toList();
+            try {
+                Await.every(100)
+                        .until(() -> rest.call(ADMIN_TOKEN, "GET", "/metrics", "")
+                                .body()
+                                .contains("meshkit_admission_refused_total{limit=\"lists\"}"));
+            } finally {
+                release.countDown();
+            }
+
+            for (Future<List<BackupPart>> file : files) {
+                assertThat(records(file.get()).size()).isGreaterThan(LARGE_DOCUMENTS);
+            }
         }
     }
 

@@ -38,7 +38,7 @@ public final class TestRegistry implements AutoCloseable {
             .map(Rpc::of)
             .toList();
 
-    final OrderedStore store = MemoryStore.create(RegistryStateMachine.TABLES);
+    final OrderedStore store;
     final QuorumFiles files;
     final AdjustableClock clock;
     final MemoryNode node;
@@ -49,6 +49,11 @@ public final class TestRegistry implements AutoCloseable {
 
     /** @param settings as key=value */
     TestRegistry(Path directory, long startMs, String... settings) throws Exception {
+        this(MemoryStore.create(RegistryStateMachine.TABLES), directory, startMs, settings);
+    }
+
+    TestRegistry(OrderedStore store, Path directory, long startMs, String... settings) throws Exception {
+        this.store = store;
         files = QuorumFiles.create(directory, 1, Map.of());
         // Without its SPIFFE id, the administrator has the same name in every registry.
         Path access = files.members().getFirst().directory().resolve("access.yaml");

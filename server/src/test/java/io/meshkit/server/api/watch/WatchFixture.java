@@ -100,8 +100,9 @@ final class WatchFixture implements AutoCloseable {
         return sink;
     }
 
-    /** A watcher that the hub does not serve yet. */
+    /** A watcher that the hub counts, but does not serve yet. */
     Watcher open(Message request, RecordingSink sink) {
+        var unused = hub.admit();
         WatchStartResolver.ResolvedWatch begun = starts.resolve(
                 new RpcRule("Watch", Scope.SCOPE_READ, VerbKind.VERB_KIND_WATCH, false),
                 request,

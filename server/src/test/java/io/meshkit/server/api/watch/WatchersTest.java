@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class WatchersTest {
@@ -26,6 +27,12 @@ class WatchersTest {
             .build();
 
     private final WatchFixture node = new WatchFixture(new WatchLimits(64, 1 << 20, 2, Duration.ofHours(1)));
+
+    /** The hub finds the topics of changes only while someone watches. */
+    @BeforeEach
+    void countAWatcher() {
+        var unused = node.hub.admit();
+    }
 
     @AfterEach
     void close() {
