@@ -96,6 +96,12 @@ class DoctorIT {
                 file, text.replace("tls/raft.key", "tls/server.key") + "raft: {election-timeout-min-ms: 400}\n");
         assertThat(String.join("\n", configurationFindings(reader)))
                 .contains("tls.raft: ", "raft.election-timeout-min-ms is 400");
+
+        Path moved = Files.move(file, directory.resolve("moved.yaml"));
+        Cli.Result missing = run("doctor", "--json");
+        Files.move(moved, file);
+        assertThat(missing.exitCode()).isEqualTo(1);
+        assertThat(found(missing, "settings")).containsExactly("warning node-1");
         Files.writeString(file, text);
     }
 

@@ -116,7 +116,7 @@ class ImportBatchesTest {
         // The first 64 were created in batches, and the others one by one.
         IntStream.range(5, 70).forEach(i -> deleteShard("s-" + i));
 
-        Cli.Result resumed = cli.run("mesh", "import", file, "--import-id", "i", "--ticket", "OPS-1");
+        Cli.Result resumed = cli.run("mesh", "import", file, "--import-id", "i", "--ticket", "OPS-2");
 
         assertThat(resumed.exitCode()).isZero();
         assertThat(resumed.out()).startsWith("0 created, 0 changed, 38 unchanged, 65 skipped, 0 failed");

@@ -85,7 +85,7 @@ final class ImportJob {
         if (set != null) {
             set.namesToPrune(RecordAdapters.REBALANCE_POLICY).forEach(balanced::remove);
         }
-        EarlierRuns earlierRuns = new EarlierRuns(client, id, options.getChangeTicket());
+        EarlierRuns earlierRuns = new EarlierRuns(client, id);
         Planner planner = new Planner(
                 client,
                 job.onExisting(),

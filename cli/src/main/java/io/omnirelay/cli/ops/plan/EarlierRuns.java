@@ -1,6 +1,5 @@
 package io.omnirelay.cli.ops.plan;
 
-import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import java.util.HashMap;
@@ -15,14 +14,12 @@ import java.util.stream.Collectors;
 public final class EarlierRuns {
     private final RecordClient client;
     private final ImportId id;
-    private final String changeTicket;
     private final Map<RecordAdapter, Set<String>> writtenNames = new HashMap<>();
     private int deletedCount;
 
-    public EarlierRuns(RecordClient client, ImportId id, String changeTicket) {
+    public EarlierRuns(RecordClient client, ImportId id) {
         this.client = client;
         this.id = id;
-        this.changeTicket = changeTicket;
     }
 
     /** Returns true if an earlier run has written this missing record, so that someone must have deleted it since. */
@@ -43,8 +40,8 @@ public final class EarlierRuns {
             return Set.of();
         }
         String kind = adapter.kind().name();
-        return client.auditHeads(
-                        ListAuditHeadsRequest.newBuilder().setKind(kind).setChangeTicket(changeTicket))
+        // The runs may differ in their tickets and principals, so neither can narrow the search.
+        return client.auditHeads(kind)
                 .filter(entry -> entry.getRequestId().startsWith(id.requestIdPrefix()))
                 .flatMap(entry -> entry.getChangesList().stream())
                 .filter(change -> change.getKind().equals(kind))

@@ -121,17 +121,17 @@ public final class RecordClient {
     /** Returns true if the caller may create records of the kind in batches, and find them as {@link EarlierRuns} does. */
     boolean mayBatch(RecordAdapter adapter) {
         return rights.get().mayCall(TransactionServiceGrpc.getTransactMethod(), adapter.kind())
-                && rights.get().mayCallForAllRecords(AuditServiceGrpc.getListAuditHeadsMethod());
+                && rights.get().mayCall(AuditServiceGrpc.getListAuditHeadsMethod(), adapter.kind());
     }
 
-    /** Lists audit entries without their records, fetching them page by page. */
-    Stream<AuditEntry> auditHeads(ListAuditHeadsRequest.Builder request) {
-        return client
-                .pages(
-                        AuditServiceGrpc.getListAuditHeadsMethod(),
-                        request.setPage(PAGE).build(),
-                        settings)
-                .stream()
+    /** Lists the audit entries of a kind that the caller may read, without their records, fetching them page by page. */
+    Stream<AuditEntry> auditHeads(String kind) {
+        ListAuditHeadsRequest request = ListAuditHeadsRequest.newBuilder()
+                .setKind(kind)
+                .setRead(VISIBLE_ONLY)
+                .setPage(PAGE)
+                .build();
+        return client.pages(AuditServiceGrpc.getListAuditHeadsMethod(), request, settings).stream()
                 .flatMap(page -> page.getEntriesList().stream());
     }
 

@@ -93,8 +93,7 @@ public final class LocalChecks {
         hosts.stream()
                 .map(Endpoint::node)
                 .filter(node -> !localNodeIds.contains(node))
-                .forEach(node -> HOST_ONLY_CHECKS.forEach(check ->
-                        findings.add(check.unknown(node, "can be checked only on its host, with doctor --data DIR"))));
+                .forEach(node -> findings.addAll(withoutConfiguration(node, marks)));
         if (localNodeIds.isEmpty() && !hosts.isEmpty()) {
             // No member runs on this machine.
             return findings;
@@ -116,6 +115,19 @@ public final class LocalChecks {
         findings.addAll(MachineProbe.probeMachine(peakMemoryBytes));
         checkDisks(nodes);
         return findings;
+    }
+
+    /** A member has no configuration here if it runs elsewhere, or if someone has removed the file. */
+    private List<Finding> withoutConfiguration(String node, NodeMarks marks) {
+        if (marks.hasData(node) && !marks.hasFiles(node) && !marks.isRemoved(node)) {
+            return List.of(DoctorCheck.SETTINGS.warning(
+                    node,
+                    "its data is on this machine, but " + layout.config(node) + " is missing",
+                    "Put the file back, because the node cannot start again without it."));
+        }
+        return HOST_ONLY_CHECKS.stream()
+                .map(check -> check.unknown(node, "can be checked only on its host, with doctor --data DIR"))
+                .toList();
     }
 
     /** Returns the ids of the nodes that were checked. */
