@@ -62,6 +62,18 @@ final class Http implements AutoCloseable {
         return response.body();
     }
 
+    /** Times a response whose body is discarded. */
+    Result download(String path) throws IOException, InterruptedException {
+        return Result.timed(() -> {
+            int status = client.send(request("GET", path, ""), BodyHandlers.discarding())
+                    .statusCode();
+            if (status != 200) {
+                throw new IOException("HTTP " + status + " for " + path);
+            }
+            return "";
+        });
+    }
+
     private HttpRequest request(String method, String path, String json) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(origin + path)).timeout(Deployment.STEP_TIMEOUT);

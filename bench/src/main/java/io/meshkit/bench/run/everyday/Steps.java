@@ -36,7 +36,7 @@ final class Steps {
     }
 
     static List<TimedStep> all() {
-        return Stream.of(files(), lists(), history(), placement(), discovery(), maintenance())
+        return Stream.of(files(), lists(), history(), placement(), discovery(), ChangeSteps.all(), maintenance())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -202,14 +202,20 @@ final class Steps {
         List<TimedStep> steps = new ArrayList<>(List.of(
                 new TimedStep("quorum hash", d -> d.omnirelay(0, "quorum", "hash")),
                 backup,
+                http("REST backup", (_, http) -> http.download("/meshkit/quorum/backup")),
                 mesh("backup verify", "backup verify mesh.backup").after(backup),
                 mesh("backup restore --replace", "backup restore mesh.backup --replace")
+                        .after(backup),
+                mesh("config restore, one document", "config restore app-00008 mesh.backup --dry-run")
                         .after(backup),
                 new TimedStep("backup file, KiB", d -> d.sizeKib("mesh.backup")).after(backup),
                 new TimedStep("largest peak of a node's resident memory, MiB", Deployment::peakMemoryMib),
                 agent,
                 consul("catalog of services", "/v1/catalog/services").after(agent),
                 consul("health of the large service", "/v1/health/service/web").after(agent),
+                // The nodes then rewrite their files, which would slow other steps.
+                mesh("config purge", "config purge app-00008 --versions 2 --reason benchmark --yes")
+                        .after(ChangeSteps.ROLLBACK),
                 recover,
                 new TimedStep("quorum recover, start of the nodes", Deployment::startRecovered).after(recover)));
         steps.addAll(EtcdSteps.ifInstalled(down));
@@ -231,25 +237,25 @@ final class Steps {
         return 3 * rounds + " changes";
     }
 
-    private static TimedStep mesh(String command) {
+    static TimedStep mesh(String command) {
         return mesh(command, command);
     }
 
-    private static TimedStep mesh(String name, String command, String... moreArguments) {
+    static TimedStep mesh(String name, String command, String... moreArguments) {
         return new TimedStep(name, d -> d.omnirelay(0, words("mesh " + command, moreArguments)));
     }
 
     /** Splits the command at its spaces. The further arguments may contain spaces. */
-    private static String[] words(String command, String... moreArguments) {
+    static String[] words(String command, String... moreArguments) {
         return Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(moreArguments))
                 .toArray(String[]::new);
     }
 
-    private static TimedStep rest(String name, String path) {
+    static TimedStep rest(String name, String path) {
         return http("REST " + name, (d, http) -> http.list(path));
     }
 
-    private static TimedStep console(String page, String... paths) {
+    static TimedStep console(String page, String... paths) {
         return http(
                 "console, " + page,
                 (d, http) -> http.loadPage(
@@ -265,11 +271,11 @@ final class Steps {
         });
     }
 
-    private interface HttpAction {
+    interface HttpAction {
         Result run(Deployment deployment, Http http) throws IOException, InterruptedException;
     }
 
-    private static TimedStep http(String name, HttpAction action) {
+    static TimedStep http(String name, HttpAction action) {
         return new TimedStep(name, d -> {
             try (Http http = Http.to(d.node())) {
                 return action.run(d, http);
