@@ -157,6 +157,18 @@ public final class ConfigAdapter extends RecordAdapter {
         return isForRelease(config) || hasCandidate(config);
     }
 
+    /** An empty object that the file spells out is intended. */
+    @Override
+    public boolean isEmptiedBy(Message record, Message desired, Message existing) {
+        return !((ConfigDocument) record).hasDocument()
+                && isEmpty((ConfigDocument) desired)
+                && !isEmpty((ConfigDocument) existing);
+    }
+
+    private static boolean isEmpty(ConfigDocument config) {
+        return config.getText().getContent().isBlank() && config.getDocument().getFieldsCount() == 0;
+    }
+
     /** Returns a request that writes the document's content, without its labels. */
     public static PutConfigRequest.Builder putRequest(ConfigDocument config) {
         PutConfigRequest.Builder request = PutConfigRequest.newBuilder().setName(config.getName());

@@ -212,6 +212,11 @@ public class RecordAdapter {
         return false;
     }
 
+    /** Returns true if the update removes all content, as it would if a script had left a variable in the file unset. */
+    public boolean isEmptiedBy(Message record, Message desired, Message existing) {
+        return false;
+    }
+
     /** Returns the state changes to send at once, because later records of the file may depend on them. */
     public List<Message> earlyStateChanges(Message desired, Message existing) {
         return List.of();

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plan that diff prints and apply carries out. */
 class ApplyPlanTest extends ApplyFixture {
@@ -45,6 +47,26 @@ class ApplyPlanTest extends ApplyFixture {
         assertThat(result.exitCode()).as(result.toString()).isEqualTo(code.exitCode());
         assertThat(registry.revision()).isEqualTo(revision);
         return result;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "text: {format: yaml, content: ''}",
+                "text: {format: yaml, content: ' '}, release: {plan: {percentages: [50, 100]}}",
+                "document: null"
+            })
+    void emptyContent_replacesADocumentOnlyWithAnOverride(String content) {
+        assertThat(piped("apply", "config: [{name: c, text: {format: yaml, content: 'v: 1'}}]")
+                        .exitCode())
+                .isZero();
+        String emptied = "config: [{name: c, " + content + "}]";
+
+        for (String command : List.of("apply", "diff", "import --upsert")) {
+            assertThat(refused(command, emptied, ErrorCode.PRECONDITION_FAILED).out())
+                    .contains("--override empty:config/c");
+        }
+        assertThat(piped("apply --override empty:config/c", emptied).out()).contains("1 changed");
     }
 
     @Test

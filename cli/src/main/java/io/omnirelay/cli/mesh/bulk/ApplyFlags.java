@@ -23,8 +23,9 @@ final class ApplyFlags {
             names = "--override",
             split = ",",
             paramLabel = "CHECK:KIND/NAME",
-            description = Overrides.HELP + " process (peers with a lease, held shards), set (records of another set),"
-                    + " lockout, purged and unknown-subject. Without a record, operator, process and set apply to all.")
+            description =
+                    Overrides.HELP + " process (peers with a lease, held shards), set (records of another set),"
+                            + " lockout, empty, purged and unknown-subject. Without a record, operator, process and set apply to all.")
     List<String> overrideTexts = List.of();
 
     ApplyOptions options() {

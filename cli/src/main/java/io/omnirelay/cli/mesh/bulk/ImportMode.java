@@ -26,8 +26,8 @@ final class ImportMode {
             names = "--override",
             split = ",",
             paramLabel = "CHECK:KIND/NAME",
-            description =
-                    Overrides.HELP + " lockout, purged and unknown-subject. Without a record, operator applies to all.")
+            description = Overrides.HELP
+                    + " lockout, empty, purged and unknown-subject. Without a record, operator applies to all.")
     List<String> overrideTexts = List.of();
 
     Overrides overrides() {

@@ -28,6 +28,7 @@ public final class Overrides {
         PROCESS(List.of()),
         SET(List.of()),
         LOCKOUT(List.of("allowLockout", "force")),
+        EMPTY(List.of()),
         PURGED(List.of(PurgedHashes.OVERRIDE_FIELD)),
         UNKNOWN_SUBJECT(List.of("allowUnknownSubject"));
 
@@ -60,7 +61,13 @@ public final class Overrides {
     public static Overrides parse(List<String> texts, boolean isApply) {
         List<Check> checks = isApply
                 ? List.of(Check.values())
-                : List.of(Check.DECISION, Check.OPERATOR, Check.LOCKOUT, Check.PURGED, Check.UNKNOWN_SUBJECT);
+                : List.of(
+                        Check.DECISION,
+                        Check.OPERATOR,
+                        Check.LOCKOUT,
+                        Check.EMPTY,
+                        Check.PURGED,
+                        Check.UNKNOWN_SUBJECT);
         return new Overrides(texts.stream().map(text -> parse(text, checks)).toList());
     }
 

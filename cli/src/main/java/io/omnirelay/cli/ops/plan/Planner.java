@@ -136,10 +136,18 @@ public final class Planner {
         return switch (resumes ? OnExisting.UPDATE : onExisting) {
             case FAIL -> throw alreadyExists(Difference.between(current, desired));
             case SKIP -> unchanged(kind, name, Outcome.SKIPPED, target.kept());
-            case UPDATE ->
-                new Decision(
+            case UPDATE -> {
+                if (kind.isEmptiedBy(record, desired, current)
+                        && !rules.overrides.lifts(Overrides.Check.EMPTY, kind, name)) {
+                    throw RegistryException.precondition(
+                            "the file would remove all of its content, perhaps because a variable was not set; update the file, or add "
+                                    + Overrides.optionFor(Overrides.Check.EMPTY, kind, name),
+                            "");
+                }
+                yield new Decision(
                         new Change(kind, name, keep.apply(record), stored, keep.apply(desired), target.kept(), rules),
                         null);
+            }
         };
     }
 
