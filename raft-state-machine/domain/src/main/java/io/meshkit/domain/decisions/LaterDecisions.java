@@ -22,6 +22,8 @@ import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FileMode;
 import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.RegistryRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Refuses a mutation from a file if it would undo a decision. It finds decisions in the journal of the record: they are
  * the changes that neither a file nor the registry itself has made. Changes from files do not count, so that reverting a
- * commit works.
+ * commit works. A restore is a decision too. It has no entry for each record, but leaves the record in another state
+ * than the entry before it.
  */
 public final class LaterDecisions implements CommandContext.Guard {
     /** Begins the request id of every change that a file causes. */
@@ -48,6 +51,8 @@ public final class LaterDecisions implements CommandContext.Guard {
     private static final int ENTRIES_MAX = 100;
 
     private static final int BYTES_MAX = 4 << 20;
+
+    private static final String BY_RESTORE = "by the restore of a backup";
 
     @Override
     public @Nullable ErrorDetail check(CommandContext context) {
@@ -81,13 +86,12 @@ public final class LaterDecisions implements CommandContext.Guard {
     private static @Nullable ErrorDetail checkNotDeleted(CommandContext context, RecordChange creation) {
         for (AuditEntry entry : history(context.view(), creation, 1)) {
             RecordChange past = Journal.changeIn(entry, creation.getKind(), creation.getName());
+            boolean wasRestored = past.hasAfter() && context.mayBeRestored(metaOf(context, past.getAfter()));
+            RegistryRecord last = past.hasAfter() ? past.getAfter() : past.getBefore();
             // Another team's record of the same name is not the one that the file has.
-            if (isDecision(entry)
-                    && !past.hasAfter()
-                    && context.checkMayPut(
-                                    context.kinds().refOf(past.getBefore()), KindCatalog.unwrap(past.getBefore()))
-                            == null) {
-                return undoes("it was deleted", entry);
+            if ((wasRestored || (isDecision(entry) && !past.hasAfter()))
+                    && context.checkMayPut(context.kinds().refOf(last), KindCatalog.unwrap(last)) == null) {
+                return undoes("it was deleted " + (wasRestored ? BY_RESTORE : byWhom(entry)));
             }
         }
         return null;
@@ -104,12 +108,8 @@ public final class LaterDecisions implements CommandContext.Guard {
         return ConfigHistory.findAborted(context.view(), EncodedDocuments.candidateVersion(after))
                 // An import may bring back a deleted document together with its release.
                 .filter(aborted -> aborted.getRevision() > after.getMeta().getCreateRevision())
-                .map(aborted -> Errors.ofField(
-                        ErrorCode.PRECONDITION_FAILED,
-                        OVERRIDE_FIELD,
-                        "the file would undo a later decision: the release of this content as version "
-                                + aborted.getVersion() + " was aborted",
-                        "Update the file. To undo the decision, set options.undoDecision."))
+                .map(aborted ->
+                        undoes("the release of this content as version " + aborted.getVersion() + " was aborted"))
                 .orElse(null);
     }
 
@@ -122,11 +122,7 @@ public final class LaterDecisions implements CommandContext.Guard {
                 || before.getPlan().equals(after.getPlan())) {
             return null;
         }
-        return Errors.ofField(
-                ErrorCode.PRECONDITION_FAILED,
-                OVERRIDE_FIELD,
-                "the file would undo a later decision: the plan of the running release was not set by a file",
-                "Update the file. To undo the decision, set options.undoDecision.");
+        return undoes("the plan of the running release was not set by a file");
     }
 
     /** Returns an error if the update gives a field the value that someone has replaced. */
@@ -135,15 +131,28 @@ public final class LaterDecisions implements CommandContext.Guard {
         SortedMap<String, FieldChanges.Change> undecided = FieldChanges.of(kind, update);
         boolean mayBePurged = update.getAfter().hasConfig() && changesContent(undecided);
         SortedSet<String> reverted = new TreeSet<>();
-        AuditEntry newest = null;
+        String newest = null;
+        RegistryRecord later = update.getBefore();
         for (AuditEntry entry : history(context.view(), update, ENTRIES_MAX)) {
             RecordChange past = Journal.changeIn(entry, update.getKind(), update.getName());
-            if (undecided.isEmpty()
-                    || !past.hasBefore()
-                    || !past.hasAfter()
-                    || createRevision(context, past) != createRevision(context, update)) {
+            if (undecided.isEmpty() || !past.hasAfter()) {
                 break;
             }
+            if (wasRestoredBetween(context, past.getAfter(), later)) {
+                RecordChange restore = past.toBuilder()
+                        .setBefore(past.getAfter())
+                        .setAfter(later)
+                        .build();
+                if (reverted.addAll(revertedFields(undecided, FieldChanges.of(kind, restore))) && newest == null) {
+                    newest = BY_RESTORE;
+                }
+            }
+            if (!past.hasBefore()
+                    || metaOf(context, past.getAfter()).getCreateRevision()
+                            != metaOf(context, update.getAfter()).getCreateRevision()) {
+                break;
+            }
+            later = past.getBefore();
             // Nothing is left of a version that 0.7.0 has purged with which the file could be compared.
             if (mayBePurged
                     && isDecision(entry)
@@ -151,41 +160,49 @@ public final class LaterDecisions implements CommandContext.Guard {
                     && PurgedHashes.wasPurgedWithoutHash(
                             context.view(),
                             EncodedDocuments.currentVersion(past.getBefore().getConfig()))) {
-                return undoes("it may hold a purged version, which was replaced", entry);
+                return undoes("it may hold a purged version, which was replaced " + byWhom(entry));
             }
             SortedMap<String, FieldChanges.Change> changed = FieldChanges.of(kind, past);
             if (!isDecision(entry)) {
                 // Files have set these fields since, and may take that back.
                 changed.keySet().forEach(undecided::remove);
                 mayBePurged &= !changesContent(changed);
-                continue;
-            }
-            for (Map.Entry<String, FieldChanges.Change> field : changed.entrySet()) {
-                FieldChanges.Change planned = undecided.get(field.getKey());
-                if (planned != null
-                        && Objects.equals(planned.after(), field.getValue().before())) {
-                    reverted.add(field.getKey());
-                    newest = newest == null ? entry : newest;
-                }
+            } else if (reverted.addAll(revertedFields(undecided, changed)) && newest == null) {
+                newest = byWhom(entry);
             }
         }
         // An override would undo all of these, so the error names them all.
         return newest == null
                 ? null
-                : undoes(
-                        Errors.listSome(reverted) + (reverted.size() == 1 ? " was changed" : " were changed, last"),
-                        newest);
+                : undoes(Errors.listSome(reverted)
+                        + (reverted.size() == 1 ? " was changed " : " were changed, last ")
+                        + newest);
+    }
+
+    /** Returns the fields to which the file would give the value that a decision has replaced. */
+    private static List<String> revertedFields(
+            SortedMap<String, FieldChanges.Change> planned, SortedMap<String, FieldChanges.Change> decided) {
+        return decided.entrySet().stream()
+                .filter(field -> planned.get(field.getKey()) instanceof FieldChanges.Change change
+                        && Objects.equals(change.after(), field.getValue().before()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Purged content cannot be compared, and has a check of its own. */
+    private static boolean wasRestoredBetween(CommandContext context, RegistryRecord earlier, RegistryRecord later) {
+        RecordMeta meta = metaOf(context, later);
+        return context.mayBeRestored(meta)
+                && meta.getModRevision() != metaOf(context, earlier).getModRevision()
+                && (!earlier.hasConfig() || EncodedDocuments.hasContent(earlier.getConfig()));
     }
 
     private static boolean changesContent(SortedMap<String, FieldChanges.Change> changes) {
         return changes.keySet().stream().anyMatch(path -> path.startsWith("text") || path.startsWith("document"));
     }
 
-    private static long createRevision(CommandContext context, RecordChange change) {
-        return context.kinds()
-                .kindOf(change.getAfter())
-                .meta(KindCatalog.unwrap(change.getAfter()))
-                .getCreateRevision();
+    private static RecordMeta metaOf(CommandContext context, RegistryRecord record) {
+        return context.kinds().kindOf(record).meta(KindCatalog.unwrap(record));
     }
 
     /** The registry ends a release on behalf of the person who started it. */
@@ -207,12 +224,16 @@ public final class LaterDecisions implements CommandContext.Guard {
         return entries;
     }
 
-    private static ErrorDetail undoes(String change, AuditEntry entry) {
+    private static String byWhom(AuditEntry entry) {
+        return "by " + entry.getActor() + " at "
+                + Instant.ofEpochSecond(entry.getTime().getSeconds());
+    }
+
+    private static ErrorDetail undoes(String decision) {
         return Errors.ofField(
                 ErrorCode.PRECONDITION_FAILED,
                 OVERRIDE_FIELD,
-                "the file would undo a later decision: " + change + " by " + entry.getActor() + " at "
-                        + Instant.ofEpochSecond(entry.getTime().getSeconds()),
+                "the file would undo a later decision: " + decision,
                 "Update the file. To undo the decision, set options.undoDecision.");
     }
 }

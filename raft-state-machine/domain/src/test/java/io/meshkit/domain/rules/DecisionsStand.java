@@ -22,6 +22,9 @@ final class DecisionsStand implements Invariant {
     /** The last change of each record, if it did not come from a file. */
     private final Map<String, Step.Change> decisions = new TreeMap<>();
 
+    /** The records whose present state is in the audit history, as they were when the running restore began. */
+    private final Map<String, RegistryRecord> audited = new TreeMap<>();
+
     DecisionsStand(World world) {
         this.world = world;
     }
@@ -56,20 +59,45 @@ final class DecisionsStand implements Invariant {
 
     @Override
     public void check(Step step) {
-        if (step.isApplied()
-                && (step.request() instanceof RestoreRequest || step.request() instanceof PromoteRegionRequest)) {
-            // A restore is a decision about every record, and a backfill leaves another history.
+        if (step.isApplied() && step.request() instanceof PromoteRegionRequest) {
+            // A backfill leaves another history.
             decisions.clear();
+            audited.clear();
+            return;
+        }
+        if (step.isApplied() && step.request() instanceof RestoreRequest restore) {
+            decisions.clear();
+            if (restore.hasFinish()) {
+                noteRestore(step);
+            }
             return;
         }
         boolean isFromFile = step.options().getFileMode() != FileMode.FILE_MODE_UNSPECIFIED;
         for (Step.Change change : step.changes()) {
             String key = step.region() + " " + change.key();
+            if (change.isRemoval()) {
+                audited.remove(key);
+            } else {
+                audited.put(key, change.after());
+            }
             Step.Change decision = isFromFile ? decisions.remove(key) : decisions.put(key, change);
             if (isFromFile && !step.options().getUndoDecision() && decision != null && undoes(change, decision)) {
                 world.report("6: a file undoes " + (decision.isRemoval() ? "a deletion" : "a change"));
             }
         }
+    }
+
+    /** A restore is a decision about every record that it changes or removes. */
+    private void noteRestore(Step finish) {
+        String prefix = finish.region() + " ";
+        audited.forEach((key, before) -> {
+            if (key.startsWith(prefix)) {
+                String name = key.substring(prefix.length());
+                RegistryRecord after = finish.after().getOrDefault(name, RegistryRecord.getDefaultInstance());
+                decisions.put(key, new Step.Change(name, before, after));
+            }
+        });
+        audited.clear();
     }
 
     private static boolean undoes(Step.Change change, Step.Change decision) {
