@@ -8,6 +8,7 @@ import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReleaseInstance;
 import io.meshkit.v1.ConfigReleaseState;
 import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ConfigVersionState;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
@@ -30,7 +31,15 @@ final class ReleaseView {
                             + Documents.historyHint(name));
         }
         if (streams.headers() && streams.rows() != Streams.Rows.NAMES) {
-            streams.out().println(ConfigStatusView.describe(release));
+            // A restore or a deletion removes the candidate without recording an end.
+            boolean wasRemoved = ConfigReleases.isRunning(release)
+                    && version.getState() != ConfigVersionState.CONFIG_VERSION_STATE_CANDIDATE;
+            streams.out()
+                    .println(
+                            wasRemoved
+                                    ? "The release of version " + version.getVersion()
+                                            + " ended when the document was restored or deleted."
+                                    : ConfigStatusView.describe(release));
             streams.out()
                     .println(Visible.escapeLine("Started at " + Names.format(version.getUpdatedAt()) + " by "
                             + Texts.actor(version.getUpdatedBy(), version.getUpdatedByName()) + "."));

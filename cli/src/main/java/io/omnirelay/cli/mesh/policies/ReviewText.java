@@ -3,23 +3,30 @@ package io.omnirelay.cli.mesh.policies;
 import com.google.protobuf.Message;
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.catalog.RecordKinds;
+import io.meshkit.domain.config.ConfigPurgeKind;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApprovalReview;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigPurge;
 import io.meshkit.v1.ConfigRelease;
+import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.ops.plan.Difference;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Visible;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Formats an approval request for its approver, with its changes as {@code mesh diff} prints them. */
 final class ReviewText {
     private ReviewText() {}
 
-    static String of(ApprovalReview review) {
+    /** @param versions returns the history of a document */
+    static String of(ApprovalReview review, Function<String, List<ConfigVersion>> versions) {
         Approval approval = review.getApproval();
         StringBuilder text = new StringBuilder();
         line(
@@ -41,13 +48,33 @@ final class ReviewText {
         line(text, "problem", review.getProblem().getMessage());
         // The registry sends this instead of changes that the caller may not read, or that are very large.
         line(text, "mutation", approval.getMutation());
-        review.getChangesList().forEach(change -> appendChange(text, change));
+        for (RecordChange change : review.getChangesList()) {
+            if (change.getAfter().hasConfigPurge()) {
+                appendPurge(text, change.getAfter().getConfigPurge(), versions.apply(change.getName()));
+            } else {
+                appendChange(text, change);
+            }
+        }
         return text.toString();
     }
 
     private static void line(StringBuilder text, String label, String value) {
         if (!value.isEmpty()) {
             text.append(label).append(": ").append(Visible.escapeLine(value)).append('\n');
+        }
+    }
+
+    private static void appendPurge(StringBuilder text, ConfigPurge purge, List<ConfigVersion> versions) {
+        Map<Boolean, String> numbers = versions.reversed().stream()
+                .filter(version -> !version.getDeleted() && !version.getPurged())
+                .collect(Collectors.partitioningBy(
+                        version -> ConfigPurgeKind.covers(purge, version.getRevision()),
+                        Collectors.mapping(version -> Long.toString(version.getVersion()), Collectors.joining(", "))));
+        line(text, "purge of config", purge.getName());
+        line(text, "versions that lose their content", numbers.getOrDefault(true, ""));
+        line(text, "versions that keep it", numbers.getOrDefault(false, ""));
+        if (ConfigPurgeKind.covers(purge, 0)) {
+            text.append("Older versions, which the history no longer lists, lose their content too.\n");
         }
     }
 

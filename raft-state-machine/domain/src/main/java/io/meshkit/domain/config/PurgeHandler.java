@@ -52,6 +52,8 @@ final class PurgeHandler {
             CommandContext context, PurgeConfigRequest request, @Nullable ConfigPurge earlier) {
         String name = request.getName();
         ConfigDocument record = ConfigKind.find(context.view(), name);
+        // The approvers have seen which version stays.
+        context.addBase(ConfigKind.CONFIG.ref(name));
         ErrorDetail refusal = Optional.ofNullable(ReleaseHandlers.checkNotReleasing(record))
                 .or(() -> checkNoOpenRequest(context, name))
                 .orElse(null);

@@ -166,7 +166,10 @@ final class Approvals {
                         context.viewBeforeChanges(), context.kinds().ofName(base.getKind()), base.getName())));
         return Stream.concat(changed, unseen)
                 .findFirst()
-                .map(base -> describeLapse(approval, base))
+                .map(base -> approval.getBasesCount() == 0
+                        ? "approval " + approval.getId()
+                                + " has lapsed, because it was requested before the upgrade was finalized"
+                        : describeLapse(approval, base))
                 .orElse("");
     }
 

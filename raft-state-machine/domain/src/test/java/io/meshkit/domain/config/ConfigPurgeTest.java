@@ -11,6 +11,7 @@ import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Table;
 import io.meshkit.v1.ActionPolicy;
+import io.meshkit.v1.ApproveMutationRequest;
 import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.MutationOptions;
@@ -164,6 +165,51 @@ class ConfigPurgeTest extends ConfigFixture {
 
         assertThat(tablesWithTheSecret()).isEmpty();
         assertThat(content(record())).isEqualTo("clean");
+    }
+
+    @Test
+    void approvedPurge_lapsesWhenTheDocumentChanges() {
+        ok(put(SECRET));
+        long toStay = ok(put("clean"));
+        Message purge = purge().setAll(true).build();
+        String id = approved("PurgeConfig", purge);
+        ok(put("later"));
+
+        Registry.Answer answer = registry.mutate(Registry.with(purge, options -> options.setApprovalId(id)));
+
+        assertThat(answer.error().getMessage()).contains("has lapsed, because config app has changed");
+        assertThat(contentAt(toStay)).isEqualTo("clean");
+    }
+
+    @Test
+    void approvalFromBeforeTheUpgrade_lapsesForThatReason() {
+        registry.close();
+        registry = new Registry().atLevel(7);
+        ok(put("first"));
+        String id = approved("PutConfig", put("second"));
+        registry.atNewestLevel();
+
+        assertThat(registry.mutate(Registry.with(put("second"), options -> options.setApprovalId(id)))
+                        .error()
+                        .getMessage())
+                .contains("it was requested before the upgrade was finalized");
+    }
+
+    /** Creates a policy for the RPC, and returns the id of a granted approval. */
+    private String approved(String rpc, Message request) {
+        ok(PutActionPolicyRequest.newBuilder()
+                .setActionPolicy(
+                        ActionPolicy.newBuilder().setId("two").addVerbs(rpc).setRequiredApprovals(1))
+                .build());
+        String id = registry.mutate(Registry.with(request, options -> options.setRequestApproval(true)))
+                .result()
+                .getApprovalId();
+        assertThat(registry.mutate(
+                                Registry.ROOT,
+                                ApproveMutationRequest.newBuilder().setId(id).build())
+                        .error())
+                .isNull();
+        return id;
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.meshkit.v1.RegistryRecord;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -51,11 +52,12 @@ final class PoliciesHold implements Invariant {
                         .filter(effect -> covers(policy, effect, change) && !isMet(policy, step, approval))
                         .forEach(effect -> world.report("4: " + step.rpc() + " bypasses a policy for " + effect));
             }
+            // What a purge removes depends on its document, which it does not change.
             if (!approval.getId().isEmpty()
-                    && !change.before()
-                            .equals(requests.get(step.region() + id)
-                                    .before()
-                                    .getOrDefault(change.key(), RegistryRecord.getDefaultInstance()))) {
+                    && Stream.of(change.key(), change.key().replace("config_purge/", "config/"))
+                            .anyMatch(key -> !Objects.equals(
+                                    step.before().get(key),
+                                    requests.get(step.region() + id).before().get(key)))) {
                 world.report("4: an approved change starts from a state that no approver saw");
             }
         }
