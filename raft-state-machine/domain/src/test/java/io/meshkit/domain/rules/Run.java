@@ -22,6 +22,7 @@ import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.JoinRequest;
 import io.meshkit.v1.LabelPeerRequest;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RenewCertificateRequest;
 import io.meshkit.v1.RestoreFinish;
@@ -56,6 +57,7 @@ final class Run {
             "Transact");
 
     private final World world;
+    private final long seed;
     private final Random random;
 
     /** The steps that have requested an approval. */
@@ -66,6 +68,7 @@ final class Run {
 
     Run(World world, long seed) {
         this.world = world;
+        this.seed = seed;
         this.random = new Random(seed);
     }
 
@@ -115,6 +118,12 @@ final class Run {
         prepare("eu", "RegisterPeer peer {id: 'peer-2'}");
         prepare("eu", "UpsertShard shard {namespace: 'n' shard_id: 's1' owner_node_id: 'peer-1'}");
         prepare("eu", "PutConfig name: 'config-1' document {}");
+        // Random events rarely combine these steps, because policies and ended access soon refuse one of them.
+        if (world.featureLevel == FeatureLevel.NEWEST && seed % 10 == 3) {
+            applyExportAfterRestore();
+        } else if (world.featureLevel == FeatureLevel.NEWEST && seed % 10 == 4) {
+            purgeWithApproval();
+        }
         if (random.nextBoolean()) {
             prepare("eu", "ShareCredentials ");
         }
@@ -317,20 +326,63 @@ final class Run {
         if (backups.isEmpty()) {
             return;
         }
-        List<Message> requests = any(backups).records().stream()
-                .<Message>mapMulti(
-                        (record, sink) -> DecisionsStand.writeOf(record).ifPresent(sink))
-                .toList();
+        List<Message> requests = writesOf(any(backups));
         if (!requests.isEmpty()) {
-            Message request = Requests.withOptions(
-                    any(requests),
-                    Make.TICKET.toBuilder()
-                            .setRequestId("import-" + world.newRequestId())
-                            .setFileMode(FileMode.FILE_MODE_APPLY)
-                            .setUndoDecision(random.nextInt(5) == 0)
-                            .build());
-            world.send(world.primary(), callerFor(world.primary(), request), request);
+            applyFile(any(requests));
         }
+    }
+
+    private static List<Message> writesOf(Backup export) {
+        return export.records().stream()
+                .flatMap(record -> DecisionsStand.writeOf(record).stream())
+                .toList();
+    }
+
+    private void applyFile(Message write) {
+        Message request = Requests.withOptions(
+                write,
+                Make.TICKET.toBuilder()
+                        .setRequestId("import-" + world.newRequestId())
+                        .setFileMode(FileMode.FILE_MODE_APPLY)
+                        .setUndoDecision(random.nextInt(5) == 0)
+                        .build());
+        world.send(world.primary(), callerFor(world.primary(), request), request);
+    }
+
+    private void putNumber(String name, int value) {
+        prepare(
+                "eu",
+                "PutConfig name: '%s' document {fields {key: 'k' value {number_value: %d}}}".formatted(name, value));
+    }
+
+    private void applyExportAfterRestore() {
+        Backup backup = Backup.of(world.registry("eu"), "q");
+        putNumber("config-1", 1);
+        putNumber("config-2", 1);
+        Backup export = Backup.of(world.registry("eu"), "q");
+        world.mesh.settle();
+        restore("eu", backup);
+        world.mesh.settle();
+        writesOf(export).stream().filter(PutConfigRequest.class::isInstance).forEach(this::applyFile);
+    }
+
+    private void purgeWithApproval() {
+        prepare("eu", "PutActionPolicy action_policy {id: 'purges' verbs: 'PurgeConfig' required_approvals: 1}");
+        putNumber("config-1", 1);
+        send(
+                "eu",
+                Registry.ROOT,
+                Requests.withOptions(Make.request("PurgeConfig name: 'config-1' all: true"), Make.TICKET));
+        Step requested = approvalRequests.getLast();
+        Message vote = ApproveMutationRequest.newBuilder()
+                .setId(requested.answer().result().getApprovalId())
+                .build();
+        world.credentials.stream()
+                .filter(caller -> caller.principal().equals("ann"))
+                .toList()
+                .forEach(ann -> world.send("eu", ann, vote));
+        putNumber(seed % 20 == 4 ? "config-1" : "config-2", 2);
+        useApproval(requested);
     }
 
     /** Reads and writes a record twice, as a command that is repeated with its request id does. */
