@@ -24,7 +24,7 @@ def number(value):
         return "–"
     if isinstance(value, str):
         return value
-    digits = 0 if isinstance(value, int) or value >= 10 else 1 if value >= 2 else 2 if value >= 0.1 else 3
+    digits = 0 if isinstance(value, int) or value == 0 or value >= 10 else 1 if value >= 2 else 2 if value >= 0.1 else 3
     return f"{value:,.{digits}f}"
 
 
@@ -85,13 +85,13 @@ def warm(directory):
 def others(directory):
     run = Run(directory)
     ours, *peers = run.systems
-    times = {(row["work"], row["system"]): row["medianMs"] and row["medianMs"] / 1000 for row in run.json["times"]}
+    times = {(row["work"], row["system"].split("/")[0]): row["medianMs"] and row["medianMs"] / 1000 for row in run.json["times"]}
     events = {"failover": "the leader is killed", "start": "all nodes are restarted"}
     return [
         run.table([f"ratio to {peer}" for peer in peers], lambda cell: [ratio(run.warm(ours, cell), run.warm(p, cell)) for p in peers]),
         table(
             ["seconds until the next put, after", "the registry", *peers],
-            [[text, *(times.get((work, system)) for system in run.systems)] for work, text in events.items()],
+            [[text, *(times.get((work, system.split("/")[0])) for system in run.systems)] for work, text in events.items()],
         ),
     ]
 
