@@ -127,6 +127,9 @@ abstract class ConsoleFreshness {
                 browser.eval("location.hash = '" + filter + "=" + linked + "'");
                 browser.await("document.querySelector('select').value === '" + linked + "'");
             }
+            // A choice that is undone before the page is drawn again.
+            browser.eval("[document.querySelector('select').value = 'far-1', location.hash += '&q=far']");
+            browser.await("document.querySelector('select').value === 'gone'");
         }
     }
 }

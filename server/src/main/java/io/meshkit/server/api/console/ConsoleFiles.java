@@ -95,6 +95,7 @@ public final class ConsoleFiles {
             Map.entry("lit-html.js", "lit-html/lit-html.js"),
             Map.entry("directive.js", "lit-html/directive.js"),
             Map.entry("directive-helpers.js", "lit-html/directive-helpers.js"),
+            Map.entry("directives/live.js", "lit-html/directives/live.js"),
             Map.entry("directives/repeat.js", "lit-html/directives/repeat.js"),
             Map.entry("lib/codemirror.js", "codemirror/lib/codemirror.js"),
             Map.entry("lib/codemirror.css", "codemirror/lib/codemirror.css"),

@@ -1,5 +1,6 @@
 // Parts that several views have in common.
 
+import {live as inPage} from './directives/live.js';
 import {repeat} from './directives/repeat.js';
 import {html} from './lit-html.js';
 import {hasView} from './rights.js';
@@ -24,9 +25,10 @@ export const field = (title, value) => (value ? html`<dt>${title}</dt><dd>${valu
 export function choice(name, label, options, more = {}) {
   const chosen = place().parameters[name] ?? '';
   const all = options.some(([value]) => value === chosen) ? options : [...options, [chosen, chosen]];
+  // The address can change back before a choice is drawn, so the value is compared with the page, not with the last one drawn.
   return html`
     <select aria-label=${label} @change=${e => replace({[name]: e.target.value, ...more})}>
-      ${repeat(all, ([value]) => value, ([value, title]) => html`<option value=${value} .selected=${value === chosen}>${title}</option>`)}
+      ${repeat(all, ([value]) => value, ([value, title]) => html`<option value=${value} .selected=${inPage(value === chosen)}>${title}</option>`)}
     </select>`;
 }
 
