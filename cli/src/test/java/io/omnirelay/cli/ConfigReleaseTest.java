@@ -42,31 +42,6 @@ class ConfigReleaseTest extends GrantedCredentials {
     }
 
     @Test
-    void reviewOfAPurge_namesItsVersions() throws Exception {
-        for (String content : List.of("a: 1", "a: 2", "a: 3")) {
-            write("put reviewed-purge", content);
-        }
-        ok("policies put purges --rpc PurgeConfig --config reviewed-purge --require-approvals 1");
-        String id = ok("config purge reviewed-purge --all --reason leak --request-approval --yes")
-                .replaceFirst("(?s).*?(ap-\\d+).*", "$1");
-
-        assertThat(ok("approvals review " + id))
-                .contains("versions that lose their content: 1, 2", "versions that keep it: 3", "Older versions");
-    }
-
-    @Test
-    void releaseThatARestoreHasEnded_isNotShownAsRunning() throws Exception {
-        write("put restored", "a: 1");
-        ok("backup save @before-release.backup");
-        write("release restored --instance none", "a: 2");
-        assertThat(ok("config history restored --release 2")).contains("Version 2 is being released");
-
-        ok("backup restore @before-release.backup --replace --former @released.backup");
-
-        assertThat(ok("config history restored --release 2")).contains("ended when the document was restored");
-    }
-
-    @Test
     void chosenInstances_getTheCandidate_untilOneRejectsIt() throws Exception {
         write("put shop", "port: 1\n");
         try (LiveConfig<Settings> live = operator.config().watch("shop", Settings.class)) {

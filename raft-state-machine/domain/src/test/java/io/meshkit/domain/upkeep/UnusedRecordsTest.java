@@ -15,6 +15,7 @@ import io.meshkit.domain.rebalance.Namespaces;
 import io.meshkit.domain.rebalance.policy.RebalancePolicyKind;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rpc.Caller;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Table;
@@ -221,11 +222,13 @@ class UnusedRecordsTest {
         }
 
         // Later commands remove some kinds of rows a few at a time, so their number varies, but by less than one per
-        // job.
+        // job. Expired outcomes wait for the next sweep.
         rowsByMonth
                 .getLast()
-                .forEach((table, rows) ->
-                        assertThat(rows).as(table).isLessThan(rowsByMonth.get(2).get(table) + 16));
+                .forEach((table, rows) -> assertThat(rows)
+                        .as(table)
+                        .isLessThan(rowsByMonth.get(2).get(table)
+                                + (table.startsWith("dedupe") ? DomainLimits.DEDUPE_SWEEP_EVERY : 16)));
     }
 
     /** A CI job with names of its own for everything. It deletes only the records that stay by design. */
