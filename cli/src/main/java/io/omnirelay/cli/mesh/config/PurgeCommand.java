@@ -89,7 +89,7 @@ public final class PurgeCommand implements Callable<Integer> {
                     .setAll(all)
                     .setForce(force)
                     .addAllRevisions(revisions);
-            ListConfigHistoryResponse before = history(session);
+            ListConfigHistoryResponse before = history(config.mesh, session, name);
             versions.forEach(number -> request.addRevisions(revisionOf(documents, before, number)));
             flags.confirm("purge", name, config.mesh.streams());
             PurgeConfigResponse response =
@@ -121,9 +121,10 @@ public final class PurgeCommand implements Callable<Integer> {
                 .getRevision();
     }
 
-    private ListConfigHistoryResponse history(Session session) {
+    /** Returns the versions that a purge concerns. A document that was deleted long ago has none. */
+    public static ListConfigHistoryResponse history(MeshCommand mesh, Session session, String name) {
         try {
-            return new Documents(config.mesh, session).history(name);
+            return new Documents(mesh, session).history(name);
         } catch (RegistryException e) {
             if (e.code() != ErrorCode.NOT_FOUND) {
                 throw e;

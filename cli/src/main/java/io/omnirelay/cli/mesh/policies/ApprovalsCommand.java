@@ -4,15 +4,12 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ApprovalReview;
 import io.meshkit.v1.ApprovalServiceGrpc;
-import io.meshkit.v1.ConfigServiceGrpc;
-import io.meshkit.v1.ConfigVersion;
-import io.meshkit.v1.ListConfigHistoryRequest;
 import io.meshkit.v1.ReviewApprovalsRequest;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.config.PurgeCommand;
 import io.omnirelay.cli.mesh.kinds.Manages;
 import io.omnirelay.cli.mesh.kinds.RecordGroup;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -57,25 +54,14 @@ public final class ApprovalsCommand {
                                             "there is no open approval request " + id + " that you may see",
                                             "Check the id with the requester. It may have been used or rejected, or have expired."));
             mesh.print(
-                    review, () -> mesh.streams().out().print(ReviewText.of(review, name -> versionsOf(session, name))));
+                    review,
+                    () -> mesh.streams()
+                            .out()
+                            .print(ReviewText.of(
+                                    review,
+                                    name -> PurgeCommand.history(mesh, session, name)
+                                            .getVersionsList())));
         }
         return 0;
-    }
-
-    /** A document that was deleted long ago has no history. */
-    private static List<ConfigVersion> versionsOf(Session session, String name) {
-        ListConfigHistoryRequest request = ListConfigHistoryRequest.newBuilder()
-                .setName(name)
-                .setWithCandidates(true)
-                .build();
-        try {
-            return session.call(ConfigServiceGrpc.getListConfigHistoryMethod(), request)
-                    .getVersionsList();
-        } catch (RegistryException e) {
-            if (e.code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-            return List.of();
-        }
     }
 }

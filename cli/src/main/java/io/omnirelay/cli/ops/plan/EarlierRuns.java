@@ -40,9 +40,10 @@ public final class EarlierRuns {
             return Set.of();
         }
         String kind = adapter.kind().name();
+        String prefix = id.requestIdPrefix();
         // The runs may differ in their tickets and principals, so neither can narrow the search.
         return client.auditHeads(kind)
-                .filter(entry -> entry.getRequestId().startsWith(id.requestIdPrefix()))
+                .filter(entry -> entry.getRequestId().startsWith(prefix))
                 .flatMap(entry -> entry.getChangesList().stream())
                 .filter(change -> change.getKind().equals(kind))
                 .map(RecordChange::getName)
