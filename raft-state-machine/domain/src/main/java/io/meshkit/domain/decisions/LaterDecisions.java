@@ -32,13 +32,14 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a mutation from a file if it would undo a decision. It finds decisions in the journal of the record: they are
  * the changes that neither a file nor the registry itself has made. Changes from files do not count, so that reverting a
  * commit works. A restore is a decision too. It has no entry for each record, but leaves the record in another state
- * than the entry before it.
+ * than the entry before it. A named set owns its records, so only a restore counts against it, except for those of access.
  */
 public final class LaterDecisions implements CommandContext.Guard {
     /** Begins the request id of every change that a file causes. */
@@ -62,13 +63,15 @@ public final class LaterDecisions implements CommandContext.Guard {
         }
         for (RecordChange change : context.changes()) {
             RecordKind<?> kind = context.kinds().ofName(change.getKind());
+            Predicate<AuditEntry> isDecision =
+                    entry -> (kind.affectsAccess() || mode != FileMode.FILE_MODE_SET) && isDecision(entry);
             ErrorDetail refusal = null;
-            if (!change.hasBefore() && (kind.affectsAccess() || mode == FileMode.FILE_MODE_APPLY)) {
-                refusal = checkNotDeleted(context, change);
-            } else if (change.hasBefore()
-                    && change.hasAfter()
-                    && (kind.affectsAccess() || mode != FileMode.FILE_MODE_SET)) {
-                refusal = checkNotReverted(context, kind, change);
+            if (change.hasBefore()) {
+                refusal = change.hasAfter()
+                        ? checkNotReverted(context, kind, change, isDecision)
+                        : checkNotRestored(context, change);
+            } else if (kind.affectsAccess() || mode != FileMode.FILE_MODE_IMPORT) {
+                refusal = checkNotDeleted(context, change, isDecision);
             }
             if (refusal == null) {
                 refusal = checkNotAborted(context, change);
@@ -83,18 +86,29 @@ public final class LaterDecisions implements CommandContext.Guard {
         return null;
     }
 
-    private static @Nullable ErrorDetail checkNotDeleted(CommandContext context, RecordChange creation) {
+    private static @Nullable ErrorDetail checkNotDeleted(
+            CommandContext context, RecordChange creation, Predicate<AuditEntry> isDecision) {
         for (AuditEntry entry : history(context.view(), creation, 1)) {
             RecordChange past = Journal.changeIn(entry, creation.getKind(), creation.getName());
             boolean wasRestored = past.hasAfter() && context.mayBeRestored(metaOf(context, past.getAfter()));
             RegistryRecord last = past.hasAfter() ? past.getAfter() : past.getBefore();
             // Another team's record of the same name is not the one that the file has.
-            if ((wasRestored || (isDecision(entry) && !past.hasAfter()))
+            if ((wasRestored || (isDecision.test(entry) && !past.hasAfter()))
                     && context.checkMayPut(context.kinds().refOf(last), KindCatalog.unwrap(last)) == null) {
                 return undoes("it was deleted " + (wasRestored ? BY_RESTORE : byWhom(entry)));
             }
         }
         return null;
+    }
+
+    /** Returns an error if the record exists only because a restore has undone its deletion. */
+    private static @Nullable ErrorDetail checkNotRestored(CommandContext context, RecordChange removal) {
+        return context.mayBeRestored(metaOf(context, removal.getBefore()))
+                        && history(context.view(), removal, 1).stream()
+                                .anyMatch(entry -> !Journal.changeIn(entry, removal.getKind(), removal.getName())
+                                        .hasAfter())
+                ? undoes("it was brought back " + BY_RESTORE)
+                : null;
     }
 
     /** A pipeline that applies its files regularly must not give a bad version to the canaries again and again. */
@@ -127,7 +141,7 @@ public final class LaterDecisions implements CommandContext.Guard {
 
     /** Returns an error if the update gives a field the value that someone has replaced. */
     private static @Nullable ErrorDetail checkNotReverted(
-            CommandContext context, RecordKind<?> kind, RecordChange update) {
+            CommandContext context, RecordKind<?> kind, RecordChange update, Predicate<AuditEntry> isDecision) {
         SortedMap<String, FieldChanges.Change> undecided = FieldChanges.of(kind, update);
         boolean mayBePurged = update.getAfter().hasConfig() && changesContent(undecided);
         SortedSet<String> reverted = new TreeSet<>();
@@ -155,7 +169,7 @@ public final class LaterDecisions implements CommandContext.Guard {
             later = past.getBefore();
             // Nothing is left of a version that 0.7.0 has purged with which the file could be compared.
             if (mayBePurged
-                    && isDecision(entry)
+                    && isDecision.test(entry)
                     && !EncodedDocuments.hasContent(past.getBefore().getConfig())
                     && PurgedHashes.wasPurgedWithoutHash(
                             context.view(),
@@ -163,7 +177,7 @@ public final class LaterDecisions implements CommandContext.Guard {
                 return undoes("it may hold a purged version, which was replaced " + byWhom(entry));
             }
             SortedMap<String, FieldChanges.Change> changed = FieldChanges.of(kind, past);
-            if (!isDecision(entry)) {
+            if (!isDecision.test(entry)) {
                 // Files have set these fields since, and may take that back.
                 changed.keySet().forEach(undecided::remove);
                 mayBePurged &= !changesContent(changed);

@@ -7,6 +7,7 @@ import io.meshkit.domain.Backup;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.v1.FileMode;
+import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,28 @@ class FilesAfterRestoreTest extends ConfigFixture {
         assertThat(apply(put("new")).error().getMessage()).endsWith("it was deleted by the restore of a backup");
         assertThat(fromFile(put("new"), FileMode.FILE_MODE_IMPORT, false).error())
                 .isNull();
+    }
+
+    @Test
+    void set_undoesOtherChanges_butNoRestore() {
+        Function<Message, Registry.Answer> applySet = request -> fromFile(request, FileMode.FILE_MODE_SET, false);
+        Message create = Make.request("PutService service {name: 'added'}");
+        Message prune = Make.request("DeleteService name: 'pruned'");
+        assertThat(applySet.apply(put("good")).error()).isNull();
+        ok(Make.request("PutService service {name: 'pruned'}"));
+        Backup backup = Backup.of(registry, "q");
+        List<Message> badCommit = List.of(put("bad"), create, prune);
+        badCommit.forEach(request -> assertThat(applySet.apply(request).error()).isNull());
+        backup.restore(registry);
+
+        assertThat(badCommit)
+                .map(request -> applySet.apply(request).error().getMessage())
+                .allMatch(message -> message.endsWith("by the restore of a backup"));
+        assertThat(badCommit)
+                .allMatch(request ->
+                        fromFile(request, FileMode.FILE_MODE_SET, true).error() == null);
+        ok(put("by hand"));
+        assertThat(applySet.apply(put("bad")).error()).isNull();
     }
 
     @Test

@@ -13,7 +13,9 @@ import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RestoreRequest;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Rule 6: a file does not undo a later decision of an operator, unless an override names that record. */
 final class DecisionsStand implements Invariant {
@@ -21,6 +23,9 @@ final class DecisionsStand implements Invariant {
 
     /** The last change of each record, if it did not come from a file. */
     private final Map<String, Step.Change> decisions = new TreeMap<>();
+
+    /** The records whose last change was a restore. Only that counts against a named set. */
+    private final Set<String> restored = new TreeSet<>();
 
     /** The records whose present state is in the audit history, as they were when the running restore began. */
     private final Map<String, RegistryRecord> audited = new TreeMap<>();
@@ -72,29 +77,37 @@ final class DecisionsStand implements Invariant {
             }
             return;
         }
-        boolean isFromFile = step.options().getFileMode() != FileMode.FILE_MODE_UNSPECIFIED;
+        FileMode mode = step.options().getFileMode();
+        boolean isFromFile = mode != FileMode.FILE_MODE_UNSPECIFIED;
         for (Step.Change change : step.changes()) {
             String key = step.region() + " " + change.key();
-            if (change.isRemoval()) {
-                audited.remove(key);
-            } else {
-                audited.put(key, change.after());
-            }
+            audited.put(key, change.after());
             Step.Change decision = isFromFile ? decisions.remove(key) : decisions.put(key, change);
-            if (isFromFile && !step.options().getUndoDecision() && decision != null && undoes(change, decision)) {
+            boolean isRestored = restored.remove(key);
+            if (!isFromFile || step.options().getUndoDecision() || decision == null) {
+                continue;
+            }
+            if (change.isRemoval() && isRestored && decision.isCreation()) {
+                world.report("6: a file removes a record that a restore has brought back");
+            } else if (!change.isRemoval()
+                    && (isRestored || mode != FileMode.FILE_MODE_SET)
+                    && undoes(change, decision)) {
                 world.report("6: a file undoes " + (decision.isRemoval() ? "a deletion" : "a change"));
             }
         }
     }
 
-    /** A restore is a decision about every record that it changes or removes. */
+    /** A restore is a decision about every record that it changes, removes or brings back. */
     private void noteRestore(Step finish) {
         String prefix = finish.region() + " ";
         audited.forEach((key, before) -> {
             if (key.startsWith(prefix)) {
                 String name = key.substring(prefix.length());
                 RegistryRecord after = finish.after().getOrDefault(name, RegistryRecord.getDefaultInstance());
-                decisions.put(key, new Step.Change(name, before, after));
+                if (!before.equals(after)) {
+                    decisions.put(key, new Step.Change(name, before, after));
+                    restored.add(key);
+                }
             }
         });
         audited.clear();

@@ -343,7 +343,7 @@ final class Run {
                 write,
                 Make.TICKET.toBuilder()
                         .setRequestId("import-" + world.newRequestId())
-                        .setFileMode(FileMode.FILE_MODE_APPLY)
+                        .setFileMode(seed % 4 == 1 ? FileMode.FILE_MODE_SET : FileMode.FILE_MODE_APPLY)
                         .setUndoDecision(random.nextInt(5) == 0)
                         .build());
         world.send(world.primary(), callerFor(world.primary(), request), request);
@@ -356,14 +356,17 @@ final class Run {
     }
 
     private void applyExportAfterRestore() {
+        putNumber("config-3", 1);
         Backup backup = Backup.of(world.registry("eu"), "q");
         putNumber("config-1", 1);
         putNumber("config-2", 1);
+        prepare("eu", "DeleteConfig name: 'config-3'");
         Backup export = Backup.of(world.registry("eu"), "q");
         world.mesh.settle();
         restore("eu", backup);
         world.mesh.settle();
         writesOf(export).stream().filter(PutConfigRequest.class::isInstance).forEach(this::applyFile);
+        applyFile(Make.request("DeleteConfig name: 'config-3'"));
     }
 
     private void purgeWithApproval() {
