@@ -69,15 +69,23 @@ final class ReleaseView {
         }
     }
 
+    private static String stepOf(ConfigReleaseInstance instance) {
+        if (!instance.hasReceivedAt()) {
+            return "unknown";
+        }
+        return instance.getPercentage() == 0 ? "named" : instance.getPercentage() + " %";
+    }
+
     private static TextTable<ConfigReleaseInstance> table(ConfigRelease release) {
         boolean isAborted = release.getState() == ConfigReleaseState.CONFIG_RELEASE_STATE_ABORTED;
         return TextTable.<ConfigReleaseInstance>builder()
                 .name("INSTANCE", ConfigReleaseInstance::getName)
                 .text("REGION", ConfigReleaseInstance::getRegion)
-                .important(
-                        "STEP", instance -> instance.getPercentage() == 0 ? "named" : instance.getPercentage() + " %")
+                .important("STEP", ReleaseView::stepOf)
                 .state("STATE", instance -> Names.format(instance.getState()))
-                .text("RECEIVED", instance -> instance.hasReceivedAt() ? Names.format(instance.getReceivedAt()) : "")
+                .text(
+                        "RECEIVED",
+                        instance -> instance.hasReceivedAt() ? Names.format(instance.getReceivedAt()) : "unknown")
                 .text(
                         "LEFT",
                         instance -> instance.hasLeftAt()

@@ -4,13 +4,16 @@ import io.meshkit.api.ConfigReleases;
 import io.meshkit.server.leader.releases.Observations.Report;
 import io.meshkit.v1.ConfigRelease;
 import io.meshkit.v1.ConfigReleaseInstance;
+import io.meshkit.v1.ConfigReleaseInstanceOrBuilder;
 import io.meshkit.v1.ConfigReleaseInstanceState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -29,6 +32,9 @@ final class Members {
     /** The named instances that have left. */
     private final List<ConfigReleaseInstance> former = new ArrayList<>();
 
+    /** The members whose names the record has. */
+    private final Set<Integer> namedPositions = new HashSet<>();
+
     private final Map<Integer, Integer> namedByStep = new HashMap<>();
     private int named;
 
@@ -39,8 +45,8 @@ final class Members {
             } else {
                 byPosition.put(instance.getPosition(), ChosenInstance.of(instance, nowMs));
             }
-            if (instance.hasReceivedAt()) {
-                countNamed(instance.getPercentage());
+            if (!instance.getName().isEmpty()) {
+                countNamed(instance);
             }
         }
     }
@@ -57,7 +63,8 @@ final class Members {
         return byPosition.containsKey(position);
     }
 
-    void add(int position, Report report, int percentage, Moment now) {
+    /** @param isNew false if the instance may have had the candidate for a while, so that its time of receipt is unknown */
+    void add(int position, Report report, int percentage, boolean isNew, Moment now) {
         ConfigReleaseInstance.Builder instance = ConfigReleaseInstance.newBuilder()
                 .setPosition(position)
                 .setState(ConfigReleaseInstanceState.CONFIG_RELEASE_INSTANCE_STATE_CHOSEN)
@@ -67,17 +74,22 @@ final class Members {
                 .setRegion(report.region())
                 .setPercentage(percentage);
         if (named < NAMED_MAX && namedByStep.getOrDefault(percentage, 0) < NAMED_PER_STEP_MAX) {
-            countNamed(percentage);
-            instance.setReceivedAt(now.timestamp());
+            countNamed(instance);
+            if (isNew) {
+                instance.setReceivedAt(now.timestamp());
+            }
         }
         byPosition.put(
                 position, new ChosenInstance(instance.build(), InstanceFinding.UNCONFIRMED, now.monotonicMs(), false));
         chosenAtMs.put(position, now.monotonicMs());
     }
 
-    private void countNamed(int percentage) {
+    private void countNamed(ConfigReleaseInstanceOrBuilder instance) {
         named++;
-        namedByStep.merge(percentage, 1, Integer::sum);
+        namedByStep.merge(instance.getPercentage(), 1, Integer::sum);
+        if (instance.getState() != ConfigReleaseInstanceState.CONFIG_RELEASE_INSTANCE_STATE_LEFT) {
+            namedPositions.add(instance.getPosition());
+        }
     }
 
     /** Returns false for the report of a process that had gone silent before its name was chosen. */
@@ -94,7 +106,7 @@ final class Members {
             if (ConfigReleases.hasLeft(instance)) {
                 byPosition.remove(instance.getPosition());
                 chosenAtMs.remove(instance.getPosition());
-                if (instance.hasReceivedAt()) {
+                if (namedPositions.remove(instance.getPosition())) {
                     former.add(instance);
                 }
             }
@@ -108,7 +120,9 @@ final class Members {
         return Stream.concat(
                         former.stream(),
                         all().stream()
-                                .map(member -> member.instance().hasReceivedAt() || member.equals(failed)
+                                .map(member -> namedPositions.contains(
+                                                        member.instance().getPosition())
+                                                || member.equals(failed)
                                         ? member.instance()
                                         : member.instance().toBuilder()
                                                 .clearName()

@@ -59,6 +59,9 @@ public final class ReleaseRun {
     /** The clean stops of members, until the first one has survived the candidate. A candidate may be what stops them. */
     private int earlyStops;
 
+    /** True until all instances have reported, if an earlier leader gave some the candidate and could not list them. */
+    private boolean findsEarlierMembers;
+
     private boolean hasSurvivor;
     private long lastProgressMs;
     private long writeAtMs = Long.MIN_VALUE;
@@ -74,6 +77,7 @@ public final class ReleaseRun {
         this.members = new Members(release, nowMs);
         this.threshold = release.getThreshold();
         this.addedToPlan = new TreeSet<>(ConfigReleases.addedToPlan(release));
+        this.findsEarlierMembers = release.getInstancesCount() == 0 && (threshold > 0 || release.getReached() > 0);
         this.hasSurvivor = release.getReached() > 0;
     }
 
@@ -106,6 +110,7 @@ public final class ReleaseRun {
                         TreeMap::new,
                         Collectors.toList()));
         addSelfSelected(instances, now);
+        findsEarlierMembers &= !observed.isComplete();
         updateMembers(instances, observed.isComplete(), now);
         int share = observed.isComplete() ? fillShare(instances, canList, now) : 0;
 
@@ -144,7 +149,8 @@ public final class ReleaseRun {
                                 && (release.getInstancesCount() == 0
                                         || !report.content().getKnowsRelease())))
                 .max(Comparator.comparingLong(Report::receivedMs))
-                .ifPresent(report -> members.add(position, report, release.getPercentage(), now)));
+                .ifPresent(
+                        report -> members.add(position, report, release.getPercentage(), !findsEarlierMembers, now)));
     }
 
     private void updateMembers(SortedMap<Integer, List<Report>> instances, boolean areComplete, Moment now) {
@@ -203,7 +209,7 @@ public final class ReleaseRun {
                 threshold = isChosen ? Math.max(threshold, instance.getKey() + 1) : threshold;
             }
             if (isChosen) {
-                members.add(instance.getKey(), report, release.getPercentage(), now);
+                members.add(instance.getKey(), report, release.getPercentage(), true, now);
             }
         }
         return share;

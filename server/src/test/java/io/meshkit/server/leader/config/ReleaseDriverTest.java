@@ -202,6 +202,25 @@ class ReleaseDriverTest {
     }
 
     @Test
+    void instanceThatAnEarlierLeaderCouldNotList_getsNoTimeOfReceipt() {
+        SimulatedFleet upgraded = new SimulatedFleet(FeatureLevel.RELEASE_INSTANCES - 1, false);
+        IntStream.range(0, 4).forEach(_ -> upgraded.add(SimulatedFleet.PRIMARY));
+        upgraded.run(ReportStore.INTERVAL_MS);
+        upgraded.begin(steps(25, 100).setWait(Times.duration(WAIT_MS)));
+        upgraded.run(WAIT_MS / 2);
+        String canary = upgraded.withCandidate().getFirst().name;
+
+        upgraded.elect(SimulatedFleet.PRIMARY);
+        upgraded.raiseLevel(FeatureLevel.NEWEST);
+        upgraded.run(10 * WAIT_MS);
+
+        assertThat(upgraded.release().getInstancesList())
+                .hasSize(4)
+                .allMatch(instance ->
+                        instance.hasReceivedAt() != instance.getName().equals(canary));
+    }
+
+    @Test
     void namesAndLabels_selectTheFirstStep_whichHoldsIfItIsTheLast() {
         add(20);
         begin(ConfigReleasePlan.newBuilder().addInstances("app-3").putLabels("zone", "7"));
