@@ -120,6 +120,23 @@ abstract class ConsoleReviews {
     }
 
     @Test
+    void requestedPurge_namesItsVersions() throws Exception {
+        for (String text : List.of("first", "second", "third")) {
+            site.store("leaked", text);
+        }
+        site.run("mesh policies put leaked --rpc PurgeConfig --config leaked --require-approvals 1");
+        site.run("mesh config purge leaked --all --reason leak --request-approval");
+
+        site.visit("approvals?q=leaked");
+        browser.await(
+                "/would lose their content\\s+1, 2\\s+Versions that would keep it\\s+3/.test(document.body.innerText)");
+        assertThat(browser.text()).doesNotContain("salt");
+
+        site.run("mesh approvals reject " + site.field("approvals?search=leaked", "id") + " --yes");
+        site.run("mesh policies delete leaked --yes");
+    }
+
+    @Test
     void requestedText_staysInTheEditor_ifItsAuthorSavesAnotherOne() throws Exception {
         String first = site.store("kept", "first");
         site.store("kept", "second");
@@ -225,7 +242,9 @@ abstract class ConsoleReviews {
         browser.insert("w-1");
         browser.await("document.querySelector('#search a')?.hash === '#mesh?peer=w-1'");
         browser.key("Enter");
-        browser.awaitText("Quarantine");
+        // Each button appears when the registry has confirmed the right to use it.
+        browser.await("document.querySelector('[aria-label=\"Cordon w-1\"]')");
+        browser.await("document.activeElement.matches('.side.open')");
         browser.key("Tab");
         browser.key("Tab");
         browser.await("document.activeElement.ariaLabel === 'Cordon w-1'");

@@ -4,8 +4,9 @@ import {html} from './lit-html.js';
 import {button} from './action.js';
 import {activity, inWords} from './activities.js';
 import {Answer} from './answer.js';
-import {post} from './api.js';
+import {get, post} from './api.js';
 import {changedRecords} from './change.js';
+import {numbersOf, pathOf as documentPath} from './content.js';
 import {dropDraftOf} from './drafts.js';
 import {clock, person, plural} from './format.js';
 import {heading, linkTo} from './parts.js';
@@ -16,6 +17,31 @@ import {Submission} from './submission.js';
 
 const search = () => place().parameters.q ?? '';
 const reviews = new Answer(() => reviewsPath({search: search(), withChanges: true}), 1000);
+
+const purgeIn = ({changes}) => changes.find(change => change.after?.configPurge)?.after.configPurge;
+
+/** The versions of the documents that would be purged, by name, because a purge knows only their revisions. */
+const histories = new Answer(
+    () => [...new Set(reviews.look()?.reviews.map(each => purgeIn(each)?.name).filter(Boolean))].join(' '), 1000,
+    async names => new Map(await Promise.all(names.split(' ').map(async name => [name, await versionsOf(name)]))));
+
+/** A document that was deleted long ago has none. */
+const versionsOf = name => get(`${documentPath(name)}/history?withCandidates=true`)
+    .then(({versions}) => versions.toReversed(), problem => (problem.status === 404 ? [] : Promise.reject(problem)));
+
+function purgeReview(purge) {
+  const versions = histories.look()?.get(purge.name);
+  return html`
+    <h3 class="long">Purge of ${linkTo('config', {name: purge.name}, purge.name)}</h3>
+    ${versions ? html`
+      <dl>
+        <dt>Versions that would lose their content</dt><dd>${numbersOf(purge, versions).join(', ') || 'none that the history lists'}</dd>
+        <dt>Versions that would keep it</dt><dd>${numbersOf(purge, versions, false).join(', ') || 'none'}</dd>
+      </dl>
+      ${purge.revisions.some(({first}) => versions.every(each => first < each.revision))
+        ? html`<p>It also covers older versions, which the history no longer lists.</p>` : ''}`
+    : html`<p class="soft">${histories.problem?.message ?? '…'}</p>`}`;
+}
 
 /** The attempts to apply each request, by its id. */
 const submissions = new Map();
@@ -29,7 +55,7 @@ const content = ({approval, changes, problem}) => html`
   ${problem ? html`<p class="problem">${['REVISION_MISMATCH', 'ALREADY_EXISTS'].includes(problem.code)
     ? 'The record has changed since this was requested, so it cannot be applied. Reject it, and request the change again.'
     : `This change would now be refused: ${inWords(problem.message)}`}</p>` : ''}
-  ${changes.length ? changedRecords(changes) : html`<pre>${approval.mutation}</pre>`}`;
+  ${purgeIn({changes}) ? purgeReview(purgeIn({changes})) : changes.length ? changedRecords(changes) : html`<pre>${approval.mutation}</pre>`}`;
 
 const decision = (review, label, isAllowed, effect) => ({
   isAllowed,
@@ -91,7 +117,7 @@ function card(review, me) {
 
 export default {
   title: 'Approvals',
-  answers: [reviews],
+  answers: [reviews, histories],
 
   closed() {
     submissions.forEach(({isBusy, isUncertain}, id) => isBusy || isUncertain || submissions.delete(id));

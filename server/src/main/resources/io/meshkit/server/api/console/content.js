@@ -1,6 +1,6 @@
 // The content and the release of a config document.
 
-import {span} from './format.js';
+import {count, span} from './format.js';
 
 const LIST = new Intl.ListFormat('en-GB');
 
@@ -11,6 +11,11 @@ export const pathOf = name => `meshkit/config/${encodeURIComponent(name)}`;
 export const formatOf = config => config.text?.format ?? 'structured';
 
 export const textOf = config => (config.text ? config.text.content : `${JSON.stringify(config.document ?? {}, null, 2)}\n`);
+
+/** The numbers of the listed versions whose content the purge would remove, or with `isCovered` false would keep. */
+export const numbersOf = ({revisions}, versions, isCovered = true) => versions
+    .filter(each => !each.purged && !each.deleted && revisions.some(({first, last}) => first <= each.revision && each.revision <= last) === isCovered)
+    .map(each => count(each.version));
 
 /** False for a version that was purged. */
 export const hasContent = config => Boolean(config.text ?? config.document);

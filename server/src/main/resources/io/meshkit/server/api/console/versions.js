@@ -3,7 +3,7 @@
 import {html} from './lit-html.js';
 import {button} from './action.js';
 import {documentChange} from './change.js';
-import {currentRevision, isReleasing, pathOf, textOf} from './content.js';
+import {currentRevision, isReleasing, numbersOf, pathOf, textOf} from './content.js';
 import {textDiff} from './diff.js';
 import {ago, author, clock, count} from './format.js';
 import {linkWith} from './shell.js';
@@ -42,9 +42,8 @@ const rollback = (old, current, isWithdrawn) => ({
 
 const BEYOND_REACH = html`<p><b>Change the secret itself too.</b> A purge does not reach backups, exports or the files of instances.</p>`;
 
-function purgePreview({configPurge: {revisions}}, versions) {
-  const numbers = versions.filter(each => !each.purged && !each.deleted && revisions.some(({first, last}) => first <= each.revision && each.revision <= last))
-      .map(each => count(each.version));
+function purgePreview({configPurge}, versions) {
+  const numbers = numbersOf(configPurge, versions);
   return html`
     <p>The content of this version is removed for good, and so is that of every version that has the same${numbers.length > 1 ? `: ${numbers.join(', ')}` : ''}.
       The registry refuses that content from then on.</p>
