@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** What the command line shows of a restored release and of a requested purge. */
+/** What the command line shows of a restored release, and of purges and releases that need an approval. */
 @Slow
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConfigHistoryViewsTest extends GrantedCredentials {
@@ -30,11 +30,58 @@ class ConfigHistoryViewsTest extends GrantedCredentials {
             write("put purged", content);
         }
         ok("policies put purges --rpc PurgeConfig --config purged --require-approvals 1");
-        String id = ok("config purge purged --all --reason leak --request-approval --yes")
-                .replaceFirst("(?s).*?(ap-\\d+).*", "$1");
+        String requested = ok("config purge purged --all --reason leak --request-approval --yes");
 
-        assertThat(ok("approvals review " + id))
-                .contains("versions that lose their content: 1, 2", "versions that keep it: 3", "Older versions");
+        assertThat(requested).doesNotContain("STATE");
+        assertThat(List.of(requested, ok("approvals review " + approvalIn(requested))))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("versions that would lose their content: 1, 2", "versions that would keep it: 3"));
+        assertThat(ok("approvals review " + approvalIn(requested))).contains("Older versions");
+    }
+
+    @Test
+    void reviewOfASecondPurge_omitsWhatTheFirstHasRemoved() throws Exception {
+        write("put twice", "a: 1");
+        write("put twice", "a: 2");
+        ok("config purge twice --all --reason leak --yes");
+        write("put twice", "a: 3");
+        ok("policies put twice --rpc PurgeConfig --config twice --require-approvals 1");
+
+        assertThat(ok("approvals review "
+                        + approvalIn(ok("config purge twice --all --reason leak --request-approval"))))
+                .contains("versions that would lose their content: 2\n")
+                .doesNotContain("Older versions");
+    }
+
+    @Test
+    void fileThatNeedsAnApproval_namesTheCommandThatReleasesItByItsPlan() throws Exception {
+        write("put planned", "a: 1");
+        ok("policies put planned --rpc ReleaseConfig --config planned --require-approvals 1");
+        Files.writeString(state.resolve("content.yml"), "a: 2");
+        Files.writeString(state.resolve("planned.yaml"), """
+                apiVersion: meshkit.io/v1
+                kind: Mesh
+                config:
+                  - name: planned
+                    text: {format: yaml, content: "a: 2"}
+                    release: {plan: {instances: [b, a], labels: {tier: x}, percentages: [10, 50], wait: 90s, progressDeadline: 0s}}
+                """);
+        String command = admin.run("mesh", "apply", state + "/planned.yaml")
+                .toString()
+                .replaceFirst("(?s).*omnirelay mesh (config release .*?) --request-approval.*", "$1")
+                .replace("FILE", "@content.yml")
+                .replace("'", "");
+
+        String id = approvalIn(ok(command + " --request-approval"));
+        grant("bea", "--as operator --config planned");
+        as("bea").ok("mesh", "approvals", "approve", id, "--yes");
+        ok(command + " --approval " + id);
+
+        assertThat(ok("apply @planned.yaml")).contains("1 unchanged");
+    }
+
+    private static String approvalIn(String output) {
+        return output.replaceFirst("(?s).*?(ap-\\d+).*", "$1");
     }
 
     /** Runs first, because a policy that requires approvals may also cover a restore. */

@@ -137,6 +137,10 @@ public final class PurgeCommand implements Callable<Integer> {
         Streams streams = config.mesh.streams();
         streams.out().println("config " + name + ": " + MeshCommand.outcome("purged", response.getResult()));
         MeshCommand.printRequirements(response.getResult(), streams);
+        if (flags.changesNothing()) {
+            streams.out().print(PurgePreview.ofListed(response.getConfigPurge(), history.getVersionsList()));
+            return;
+        }
         // The content is removed in the background, so this shows the history as it will be.
         RecordTables.CONFIG_VERSIONS.print(
                 history.getVersionsList().stream()

@@ -3,7 +3,6 @@ package io.omnirelay.cli.mesh.policies;
 import com.google.protobuf.Message;
 import io.meshkit.api.ConfigReleases;
 import io.meshkit.domain.catalog.RecordKinds;
-import io.meshkit.domain.config.ConfigPurgeKind;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApprovalReview;
 import io.meshkit.v1.ConfigDocument;
@@ -13,11 +12,11 @@ import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.RecordChange;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.config.PurgePreview;
 import io.omnirelay.cli.ops.plan.Difference;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Visible;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -50,7 +49,7 @@ final class ReviewText {
         line(text, "mutation", approval.getMutation());
         for (RecordChange change : review.getChangesList()) {
             if (change.getAfter().hasConfigPurge()) {
-                appendPurge(text, change.getAfter().getConfigPurge(), versions.apply(change.getName()));
+                appendPurge(text, change, versions.apply(change.getName()));
             } else {
                 appendChange(text, change);
             }
@@ -64,18 +63,11 @@ final class ReviewText {
         }
     }
 
-    private static void appendPurge(StringBuilder text, ConfigPurge purge, List<ConfigVersion> versions) {
-        Map<Boolean, String> numbers = versions.reversed().stream()
-                .filter(version -> !version.getDeleted() && !version.getPurged())
-                .collect(Collectors.partitioningBy(
-                        version -> ConfigPurgeKind.covers(purge, version.getRevision()),
-                        Collectors.mapping(version -> Long.toString(version.getVersion()), Collectors.joining(", "))));
+    private static void appendPurge(StringBuilder text, RecordChange change, List<ConfigVersion> versions) {
+        ConfigPurge purge = change.getAfter().getConfigPurge();
         line(text, "purge of config", purge.getName());
-        line(text, "versions that lose their content", numbers.getOrDefault(true, ""));
-        line(text, "versions that keep it", numbers.getOrDefault(false, ""));
-        if (ConfigPurgeKind.covers(purge, 0)) {
-            text.append("Older versions, which the history no longer lists, lose their content too.\n");
-        }
+        text.append(PurgePreview.ofListed(purge, versions))
+                .append(PurgePreview.ofUnlisted(change.getBefore().getConfigPurge(), purge, versions));
     }
 
     private static void appendChange(StringBuilder text, RecordChange change) {

@@ -140,6 +140,8 @@ record Change(
                 + error.getMessage()
                 + rules.overrides.adviceFor(error, kind, name);
         return ImportResult.failed(
-                kind, name, error.toBuilder().setMessage(message).build());
+                kind,
+                name,
+                ApprovalAdvice.addTo(error.toBuilder().setMessage(message).build(), requests(Phase.WRITE)));
     }
 }
