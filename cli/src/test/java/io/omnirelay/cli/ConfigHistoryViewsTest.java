@@ -36,7 +36,7 @@ class ConfigHistoryViewsTest extends GrantedCredentials {
         assertThat(List.of(requested, ok("approvals review " + approvalIn(requested))))
                 .allSatisfy(text -> assertThat(text)
                         .contains("versions that would lose their content: 1, 2", "versions that would keep it: 3"));
-        assertThat(ok("approvals review " + approvalIn(requested))).contains("Older versions");
+        assertThat(ok("approvals review " + approvalIn(requested))).contains("older versions");
     }
 
     @Test
@@ -50,7 +50,7 @@ class ConfigHistoryViewsTest extends GrantedCredentials {
         assertThat(ok("approvals review "
                         + approvalIn(ok("config purge twice --all --reason leak --request-approval"))))
                 .contains("versions that would lose their content: 2\n")
-                .doesNotContain("Older versions");
+                .doesNotContain("older versions");
     }
 
     @Test
@@ -66,9 +66,9 @@ class ConfigHistoryViewsTest extends GrantedCredentials {
                     text: {format: yaml, content: "a: 2"}
                     release: {plan: {instances: [b, a], labels: {tier: x}, percentages: [10, 50], wait: 90s, progressDeadline: 0s}}
                 """);
-        String command = admin.run("mesh", "apply", state + "/planned.yaml")
-                .toString()
-                .replaceFirst("(?s).*omnirelay mesh (config release .*?) --request-approval.*", "$1")
+        String refusal = admin.run("mesh", "apply", state + "/planned.yaml").toString();
+        assertThat(refusal).contains("without a final newline");
+        String command = refusal.replaceFirst("(?s).*omnirelay mesh (config release .*?) --request-approval.*", "$1")
                 .replace("FILE", "@content.yml")
                 .replace("'", "");
 

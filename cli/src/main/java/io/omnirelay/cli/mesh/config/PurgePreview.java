@@ -34,7 +34,7 @@ public final class PurgePreview {
                         .anyMatch(range -> earlier.getRevisionsList().stream()
                                 .noneMatch(done -> done.getFirst() <= range.getFirst()
                                         && done.getLast() >= Math.min(range.getLast(), oldest - 1)))
-                ? "Older versions, which the history no longer lists, would lose their content too.\n"
+                ? "Any older versions that the history no longer lists would lose their content too.\n"
                 : "";
     }
 }

@@ -65,7 +65,11 @@ final class ReleaseView {
                         .count();
         if (omitted > 0) {
             streams.flush();
-            streams.note(omitted + " more instances had the candidate; the history names the first 50 of each step");
+            streams.note(
+                    named.isEmpty()
+                            ? "the history names instances only once the upgrade is finalized and all have reported; see config status"
+                            : omitted
+                                    + " more instances had the candidate; the history names the first 50 of each step");
         }
     }
 

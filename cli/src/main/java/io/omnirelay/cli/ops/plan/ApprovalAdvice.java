@@ -22,7 +22,11 @@ final class ApprovalAdvice {
             return error;
         }
         String advice = !requests.isEmpty() && requests.getLast() instanceof ReleaseConfigRequest release
-                ? "; to release it by the file's plan, save its content as FILE, and run: " + commandOf(release)
+                ? "; to release it by the file's plan, save its content as FILE"
+                        + (release.hasText() && !release.getText().getContent().endsWith("\n")
+                                ? " without a final newline"
+                                : "")
+                        + ", and run: " + commandOf(release)
                 : "; use the record's own command with --request-approval";
         return error.toBuilder()
                 .setMessage(error.getMessage() + advice)

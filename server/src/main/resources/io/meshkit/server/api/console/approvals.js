@@ -39,7 +39,7 @@ function purgeReview(purge) {
         <dt>Versions that would keep it</dt><dd>${numbersOf(purge, versions, false).join(', ') || 'none'}</dd>
       </dl>
       ${purge.revisions.some(({first}) => versions.every(each => first < each.revision))
-        ? html`<p>It also covers older versions, which the history no longer lists.</p>` : ''}`
+        ? html`<p>It also covers any older versions that the history no longer lists.</p>` : ''}`
     : html`<p class="soft">${histories.problem?.message ?? '…'}</p>`}`;
 }
 
