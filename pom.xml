@@ -216,7 +216,8 @@
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
     <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
-    <native-maven-plugin.version>1.1.21</native-maven-plugin.version>
+    <!-- The libraries of 1.1.21 are missing from Maven Central. -->
+    <native-maven-plugin.version>1.1.19</native-maven-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
     <spotless.version>3.12.0</spotless.version>
