@@ -30,7 +30,7 @@ final class NodeBackup {
     /**
      * Writes the backup.
      *
-     * @throws ConnectionLostException if the node or the connection fails after the first bytes
+     * @throws ConnectionLostException if the node's data is corrupted, or if the node or the connection fails after the first bytes
      */
     static void write(Session session, SaveBackupRequest request, OutputStream out, Progress progress) {
         NodeBackup copy = new NodeBackup(out, progress);
@@ -45,7 +45,9 @@ final class NodeBackup {
             // A token that has expired meanwhile is renewed for the next attempt. A revoked one is refused at its
             // start.
             boolean mayPass = e.code().retryable() || e.code() == ErrorCode.FORBIDDEN;
-            throw copy.bytes > 0 && mayPass && !e.isInterrupt() ? new ConnectionLostException(e) : e;
+            // A node that finds corrupted data stops serving, so the next attempt reaches another one.
+            boolean startsAgain = e.code() == ErrorCode.CORRUPTION || (copy.bytes > 0 && mayPass);
+            throw startsAgain && !e.isInterrupt() ? new ConnectionLostException(e) : e;
         }
         if (!copy.reportedHash.equals(ByteString.copyFrom(copy.digest.digest()))) {
             throw RegistryException.of(

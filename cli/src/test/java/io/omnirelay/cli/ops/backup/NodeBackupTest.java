@@ -95,6 +95,18 @@ class NodeBackupTest {
     }
 
     @Test
+    void nodeThatFindsCorruptedData_isReplacedByAnother() {
+        registry.onStream(
+                        "SaveBackup",
+                        stream -> stream.onError(GrpcErrors.toGrpc(
+                                RegistryException.of(ErrorCode.CORRUPTION, "the data is corrupted", ""))))
+                .onStream("SaveBackup", ending(file));
+
+        assertThat(save(backups.resolve("a").toString()).exitCode()).isZero();
+        assertThat(backups.resolve("a")).hasBinaryContent(file.toByteArray());
+    }
+
+    @Test
     void tokenThatExpiresMeanwhile_startsAFileAgain() {
         registry.onStream("SaveBackup", stream -> {
                     stream.onNext(SaveBackupResponse.newBuilder()
