@@ -11,6 +11,7 @@ import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.KeyUsagePeriod;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
@@ -135,6 +136,11 @@ class FirstMembersIT {
             caller.join();
         }
         assertThat(failures).isEmpty();
+        X509Certificate renewed = held("node-1", "raft");
+        assertThat(Duration.between(
+                        KeyUsagePeriod.startOf(renewed), renewed.getNotAfter().toInstant()))
+                .as("the lifetime by which doctor decides whether a renewal is overdue")
+                .isEqualTo(LIFE.plus(CertificateRequest.BEGINS_BEFORE));
 
         cli.ok("quorum", "down");
         cli.ok("quorum", "up", "--wait", "180");

@@ -127,12 +127,29 @@ public final class CertificateAuthority {
      */
     public X509Certificate certify(
             PublicKey key, CertificateRequest request, BigInteger serial, Instant issuedAt, Instant expiresAt) {
+        return certify(key, request, serial, issuedAt, issuedAt, expiresAt);
+    }
+
+    /** Issues a certificate that is valid as if it had been issued at {@code validSince}; see {@link KeyUsagePeriod}. */
+    public X509Certificate certify(
+            PublicKey key,
+            CertificateRequest request,
+            BigInteger serial,
+            Instant validSince,
+            Instant issuedAt,
+            Instant expiresAt) {
         try {
             X509Certificate issuer = root.certificate();
             X500Name issuerName =
                     X500Name.getInstance(issuer.getSubjectX500Principal().getEncoded());
             JcaX509v3CertificateBuilder builder =
-                    builder(issuerName, name(request.commonName()), key, serial, issuedAt, expiresAt);
+                    builder(issuerName, name(request.commonName()), key, serial, validSince, expiresAt);
+            if (!validSince.equals(issuedAt)) {
+                builder.addExtension(
+                        Extension.privateKeyUsagePeriod,
+                        false,
+                        KeyUsagePeriod.encode(issuedAt.minus(CertificateRequest.BEGINS_BEFORE)));
+            }
             JcaX509ExtensionUtils utils = new JcaX509ExtensionUtils();
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             // Some HTTP/3 clients require keyEncipherment even though the key exchange does not use it.

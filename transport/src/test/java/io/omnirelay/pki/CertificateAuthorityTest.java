@@ -3,11 +3,14 @@ package io.omnirelay.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +51,24 @@ class CertificateAuthorityTest {
         assertThat(one.certificate().getSerialNumber())
                 .isNotEqualTo(two.certificate().getSerialNumber());
         assertThat(one.privateKey()).isNotEqualTo(two.privateKey());
+    }
+
+    @Test
+    void certificateThatInheritsItsValidity_showsItsOwnLifetime() throws Exception {
+        Instant first = Instant.parse("2027-01-01T00:00:00Z");
+        Instant renewal = first.plus(Duration.ofDays(400));
+        X509Certificate renewed = authority.certify(
+                CertificateAuthority.newKeys().getPublic(),
+                CertificateRequest.forClient("a", "spiffe://q/operator/a", DAY),
+                BigInteger.TEN,
+                first,
+                renewal,
+                renewal.plus(DAY));
+
+        assertThat(renewed.getNotBefore()).isEqualTo(first.minus(CertificateRequest.BEGINS_BEFORE));
+        assertThat(KeyUsagePeriod.startOf(renewed)).isEqualTo(renewal.minus(CertificateRequest.BEGINS_BEFORE));
+        X509Certificate root = authority.root().certificate();
+        assertThat(root.getNotBefore()).isEqualTo(KeyUsagePeriod.startOf(root));
     }
 
     @Test

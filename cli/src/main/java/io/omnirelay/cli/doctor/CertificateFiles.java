@@ -2,6 +2,7 @@ package io.omnirelay.cli.doctor;
 
 import io.omnirelay.cli.doctor.CertificateChecks.Validity;
 import io.omnirelay.internal.files.FileErrors;
+import io.omnirelay.pki.KeyUsagePeriod;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
@@ -62,7 +63,7 @@ public final class CertificateFiles {
         return new Validity(
                 subject,
                 description,
-                certificate.getNotBefore().toInstant(),
+                KeyUsagePeriod.startOf(certificate),
                 certificate.getNotAfter().toInstant());
     }
 }

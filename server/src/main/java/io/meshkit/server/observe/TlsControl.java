@@ -39,8 +39,8 @@ public record TlsControl(TlsWatcher watcher, InstantSource clock) {
                                 .setEndpoint(files.name())
                                 .setUse(item.use())
                                 .setSubject(item.subject())
-                                .setBeginsAt(
-                                        Timestamps.fromMillis(item.notBefore().toEpochMilli()))
+                                .setBeginsAt(Timestamps.fromMillis(
+                                        item.lifetimeStart().toEpochMilli()))
                                 .setEndsAt(Timestamps.fromMillis(item.notAfter().toEpochMilli()))
                                 .build()))
                 .toList();

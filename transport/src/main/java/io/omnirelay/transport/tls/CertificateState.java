@@ -1,6 +1,7 @@
 package io.omnirelay.transport.tls;
 
 import io.omnirelay.pki.Fingerprints;
+import io.omnirelay.pki.KeyUsagePeriod;
 import io.omnirelay.pki.PeerIdentity;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.List;
  * @param use {@code main} for the default certificate, {@code named} for one selected by SNI, or {@code ca}
  * @param names its DNS names and SPIFFE id
  * @param serial its serial number in hex
+ * @param lifetimeStart later than notBefore if the certificate has inherited that from an earlier one
  * @param sha256 its fingerprint in hex
  */
 public record CertificateState(
@@ -21,6 +23,7 @@ public record CertificateState(
         List<String> names,
         String serial,
         Instant notBefore,
+        Instant lifetimeStart,
         Instant notAfter,
         String sha256) {
     public CertificateState {
@@ -37,6 +40,7 @@ public record CertificateState(
                 names,
                 certificate.getSerialNumber().toString(16),
                 certificate.getNotBefore().toInstant(),
+                KeyUsagePeriod.startOf(certificate),
                 certificate.getNotAfter().toInstant(),
                 Fingerprints.sha256(List.of(certificate)));
     }

@@ -88,7 +88,7 @@ public final class WatchedTls {
         /** Returns the total lifetime of the certificate that expires first. */
         public Duration validity() {
             return firstToExpire()
-                    .map(certificate -> Duration.between(certificate.notBefore(), certificate.notAfter()))
+                    .map(certificate -> Duration.between(certificate.lifetimeStart(), certificate.notAfter()))
                     .orElse(Duration.ZERO);
         }
 

@@ -118,6 +118,7 @@ public final class Issuer {
                     previousCertificate == null
                             ? issuedAt
                             : previousCertificate.getNotBefore().toInstant().plus(CertificateRequest.BEGINS_BEFORE),
+                    issuedAt,
                     expiresAt);
             X509Certificate root = authority.root().certificate();
             boolean selfSigned = root.getSubjectX500Principal().equals(root.getIssuerX500Principal());
