@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.assertj.core.data.Offset;
 
 /** A node with 256 MiB of heap, which a careless client shares with a {@link Bystander}. */
 final class SharedNode {
@@ -36,6 +37,9 @@ final class SharedNode {
             + "|lists_waiting|mutations_waiting|tasks_waiting|handshakes_pending)|watchers|xds_streams) .*$");
 
     private static final long MIB = 1 << 20;
+
+    /** A watch that reconnects may send a longer request. Any call that is left over holds more than this. */
+    private static final int REQUEST_BYTES_MAX = 512;
 
     /** The longest flood takes about two minutes on two slow cores. */
     private static final long HANG_MINUTES = 10;
@@ -90,7 +94,7 @@ final class SharedNode {
                 });
                 bystander.work();
             }
-            Await.every(50).untilAsserted(() -> assertThat(gauges()).isEqualTo(idle));
+            Await.every(50).untilAsserted(() -> assertThat(gauges()).zipSatisfy(idle, SharedNode::assertIsIdle));
             assertNodeIsWell();
             long changes = quorum.statusOf(NODE).getRevision() - bystander.writes() - revision;
             long sent = episodes.stream().mapToLong(Episode::bytes).sum();
@@ -107,6 +111,16 @@ final class SharedNode {
                 "%6d ms  %s%n",
                 (System.nanoTime() - began) / 1_000_000,
                 episodes.size() == 1 ? episodes.getFirst() : episodes.size() + " episodes");
+    }
+
+    private static void assertIsIdle(String gauge, String whenIdle) {
+        double expected = valueOf(whenIdle);
+        boolean mayVary = expected > 0 && gauge.startsWith("meshkit_admission_memory_bytes ");
+        assertThat(valueOf(gauge)).as(gauge).isCloseTo(expected, Offset.offset(mayVary ? REQUEST_BYTES_MAX : 0.0));
+    }
+
+    private static double valueOf(String gauge) {
+        return Double.parseDouble(gauge.substring(gauge.indexOf(' ') + 1));
     }
 
     void whileTheBystanderWorks(Callable<Void> task) throws Exception {
