@@ -47,3 +47,9 @@ check_no_denials() {
     ! grep -v 'marker-[0-9]' <<<"$denied" || fail "the applications made the forbidden calls above"
     say "ok - the audit history has no denial of an application"
 }
+
+# copy_sample_for_other_registry BOOT NAME: Maven Central lacks Consul's starter and Eureka's server of later trains for Boot 3.
+copy_sample_for_other_registry() {
+    copy_spring_sample "$1" "$2"
+    [ "$1" != 3 ] || sed -i 's|<spring-cloud.version>[^<]*|<spring-cloud.version>2025.0.1|' "$work/$2/pom.xml"
+}
